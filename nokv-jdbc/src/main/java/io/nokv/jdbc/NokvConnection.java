@@ -5,11 +5,14 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.InternalProperty;
 import org.apache.calcite.avatica.Meta;
@@ -24,6 +27,7 @@ final class NokvConnection extends RefusingConnection {
     private final ClientMeta client;
     private final DatabaseLink link;
     private final SessionTimes times;
+    private final AtomicInteger lastSavepoint = new AtomicInteger();
 
     NokvConnection(NokvDriver driver, NokvFactory factory, String url, Properties info, DatabaseLink link,
             ConnectionUrl parsed) throws SQLException {
@@ -88,9 +92,18 @@ final class NokvConnection extends RefusingConnection {
         });
     }
 
+    /** Uses SHOW, so that the current transaction keeps the level that it reports. */
     @Override
     public int getTransactionIsolation() throws SQLException {
-        return Errors.call(super::getTransactionIsolation);
+        try (Statement statement = createStatement();
+                ResultSet level = statement.executeQuery("SHOW transaction_isolation")) {
+            return level.next() && level.getString(1).equals("repeatable read")
+                    ? TRANSACTION_REPEATABLE_READ
+                    : TRANSACTION_READ_COMMITTED;
+        } catch (SQLFeatureNotSupportedException e) {
+            // Servers before release 0.4.0 have no SHOW.
+            return Errors.call(super::getTransactionIsolation);
+        }
     }
 
     @Override
@@ -132,6 +145,38 @@ final class NokvConnection extends RefusingConnection {
             super.rollback();
             return null;
         });
+    }
+
+    @Override
+    public Savepoint setSavepoint() throws SQLException {
+        return newSavepoint(null);
+    }
+
+    @Override
+    public Savepoint setSavepoint(String name) throws SQLException {
+        return newSavepoint(Errors.given(name, "the name of the savepoint"));
+    }
+
+    private Savepoint newSavepoint(String name) throws SQLException {
+        Savepoint savepoint = new NokvSavepoint(this, lastSavepoint.incrementAndGet(), name);
+        executeOn("SAVEPOINT ", savepoint);
+        return savepoint;
+    }
+
+    @Override
+    public void rollback(Savepoint savepoint) throws SQLException {
+        executeOn("ROLLBACK TO SAVEPOINT ", savepoint);
+    }
+
+    @Override
+    public void releaseSavepoint(Savepoint savepoint) throws SQLException {
+        executeOn("RELEASE SAVEPOINT ", savepoint);
+    }
+
+    private void executeOn(String command, Savepoint savepoint) throws SQLException {
+        try (Statement statement = createStatement()) {
+            statement.execute(command + NokvSavepoint.sqlName(savepoint, this));
+        }
     }
 
     /** Rows come in order and cannot be changed: a statement that wants more is refused here, not at its result. */

@@ -94,7 +94,12 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
 
     @Override
     public boolean supportsTransactionIsolationLevel(int level) {
-        return level == Connection.TRANSACTION_REPEATABLE_READ;
+        return level == Connection.TRANSACTION_REPEATABLE_READ || level == Connection.TRANSACTION_READ_COMMITTED;
+    }
+
+    @Override
+    public boolean supportsSavepoints() {
+        return true;
     }
 
     @Override

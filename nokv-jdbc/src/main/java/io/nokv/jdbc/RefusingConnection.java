@@ -10,7 +10,6 @@ import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLXML;
-import java.sql.Savepoint;
 import java.sql.ShardingKey;
 import java.sql.Struct;
 import java.util.Map;
@@ -19,7 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.calcite.avatica.AvaticaConnection;
 import org.apache.calcite.avatica.UnregisteredDriver;
 
-/** What a connection of this driver refuses: savepoints, calls, large objects, client information, sharding. */
+/** What a connection of this driver refuses: calls, large objects, client information, sharding. */
 abstract class RefusingConnection extends AvaticaConnection {
     RefusingConnection(UnregisteredDriver driver, NokvFactory factory, String url, Properties info)
             throws SQLException {
@@ -81,26 +80,6 @@ abstract class RefusingConnection extends AvaticaConnection {
     @Override
     public CallableStatement prepareCall(String sql, int type, int concurrency, int holdability) throws SQLException {
         throw Errors.unsupported("calling a procedure");
-    }
-
-    @Override
-    public Savepoint setSavepoint() throws SQLException {
-        throw Errors.unsupported("a savepoint");
-    }
-
-    @Override
-    public Savepoint setSavepoint(String name) throws SQLException {
-        throw Errors.unsupported("a savepoint");
-    }
-
-    @Override
-    public void releaseSavepoint(Savepoint savepoint) throws SQLException {
-        throw Errors.unsupported("a savepoint");
-    }
-
-    @Override
-    public void rollback(Savepoint savepoint) throws SQLException {
-        throw Errors.unsupported("a savepoint");
     }
 
     @Override

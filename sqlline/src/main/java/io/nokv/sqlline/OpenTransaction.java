@@ -1,6 +1,7 @@
 package io.nokv.sqlline;
 
 import io.nokv.jdbc.lexer.SqlLexer;
+import java.util.HashSet;
 import java.util.Set;
 
 /** Whether a script has changes that nobody committed, from its own words: JDBC does not tell. */
@@ -38,8 +39,15 @@ final class OpenTransaction {
         switch (lexer.word()) {
             case "BEGIN", "START" -> block = true;
             case "COMMIT", "END", "ROLLBACK", "ABORT" -> {
-                block = false;
-                rows = 0;
+                Set<String> words = new HashSet<>();
+                while (lexer.nextSignificant() != SqlLexer.Kind.END) {
+                    words.add(lexer.word());
+                }
+                // ROLLBACK TO SAVEPOINT keeps the transaction, and may keep some of its changes.
+                if (!words.contains("TO")) {
+                    block = words.contains("CHAIN") && !words.contains("NO");
+                    rows = 0;
+                }
             }
             case "AUTOCOMMIT" -> {
                 lexer.nextSignificant();

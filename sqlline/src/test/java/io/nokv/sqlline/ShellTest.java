@@ -205,6 +205,11 @@ class ShellTest {
         assertFalse(block.hasChanges());
         block.changed(1);
         assertTrue(block.hasChanges());
+        block.succeeded("ROLLBACK TO s;");
+        assertTrue(block.hasChanges());
+        block.succeeded("COMMIT AND CHAIN;");
+        block.changed(1);
+        assertTrue(block.hasChanges());
         block.succeeded("COMMIT;");
         block.changed(1);
         assertFalse(block.hasChanges());

@@ -45,8 +45,7 @@ final class SqlRuns {
         inFlight.readLock().lock();
         try (SqlSession session = engine.open(
                 new SqlEngine.SessionOptions(mount, Principals.name(key.principal()), key.principal(),
-                        ZoneOffset.UTC))) {
-            session.setSettings(Map.of(Dialect.SETTING, Dialect.parse(config.jdbc().dialect()).label()));
+                        ZoneOffset.UTC).withDefaults(Map.of(Dialect.SETTING, config.jdbc().dialect())))) {
             if (mode != Mode.WRITE) {
                 session.setReadOnly(true);
             }

@@ -7,7 +7,6 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.expr.DataTypes;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -163,7 +162,7 @@ final class SqlScript {
             for (int i = 0; i < columns.size(); i++) {
                 String cell = row[i] == null
                         ? null
-                        : DataTypes.of(columns.get(i).type()).format(row[i], ZoneOffset.UTC);
+                        : DataTypes.of(columns.get(i).type()).format(row[i], session.zone());
                 size += CELL_OVERHEAD + (cell == null ? 0 : cell.length());
                 if (characters + size > MAX_CHARACTERS) {
                     return true;

@@ -33,6 +33,7 @@ import io.nokv.sql.type.Dialect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -131,7 +132,10 @@ public final class ClientServers {
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
                 .withLimits(config.jdbc().maxRequestBytes(), config.jdbc().statementTimeoutMillis())
                 .withIdleSeconds(config.jdbc().idleTimeoutMillis() / 1_000)
-                .withTls(jdbcOptions.tls()).withDialect(metaOptions.dialect());
+                .withTls(jdbcOptions.tls())
+                .withSettings(metaOptions.dialect() == Dialect.NOKV
+                        ? Map.of()
+                        : Map.of(Dialect.SETTING, metaOptions.dialect().label()));
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
                         logins, jdbc.limits(), database.ports().scheduler(), database.ports().clock()));

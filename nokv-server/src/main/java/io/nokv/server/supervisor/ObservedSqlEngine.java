@@ -1,6 +1,7 @@
 package io.nokv.server.supervisor;
 
 import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.port.Clock;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.grpc.Admission;
@@ -10,15 +11,16 @@ import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlErrors;
-import java.time.ZoneId;
+import io.nokv.sql.session.Session;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The same engine, which keeps users within their quotas and tells an observer of statements that end. Thread-safe. */
@@ -48,6 +50,16 @@ final class ObservedSqlEngine implements SqlEngine {
 
     @Override
     public SqlSession open(SessionOptions options) {
+        return Session.open(this, options);
+    }
+
+    @Override
+    public Clock clock() {
+        return engine.clock();
+    }
+
+    @Override
+    public SqlExecutor openExecutor(SessionOptions options) {
         UserQuotas.Account account = quotas.of(options.principal());
         Admission.Slot slot;
         try {
@@ -56,7 +68,7 @@ final class ObservedSqlEngine implements SqlEngine {
             throw SqlErrors.of(e);
         }
         try {
-            return new Session(engine.open(options), options, account, slot);
+            return new Executor(engine.openExecutor(options), options, account, slot);
         } catch (RuntimeException | Error e) {
             slot.close();
             throw e;
@@ -79,25 +91,22 @@ final class ObservedSqlEngine implements SqlEngine {
     }
 
     /** One that counts. Used by one thread at a time, as the session itself. */
-    private final class Session implements SqlSession {
-        private final SqlSession session;
+    private final class Executor implements SqlExecutor {
+        private final SqlExecutor executor;
         private final SessionOptions options;
         private final UserQuotas.Account account;
         /** Null once the session is closed. */
         private final AtomicReference<Admission.Slot> slot;
 
-        Session(SqlSession session, SessionOptions options, UserQuotas.Account account, Admission.Slot slot) {
-            this.session = session;
+        Executor(SqlExecutor executor, SessionOptions options, UserQuotas.Account account, Admission.Slot slot) {
+            this.executor = executor;
             this.options = options;
             this.account = account;
             this.slot = new AtomicReference<>(slot);
         }
 
-        /** Waits for the user's turn and returns the statement's time limit. A transaction can always be ended. */
-        private long admit(PreparedSql statement, long timeoutMillis) {
-            if (statement.kind() == PreparedSql.Kind.CONTROL) {
-                return timeoutMillis;
-            }
+        /** Waits for the user's turn and returns the statement's time limit. */
+        private long admit(long timeoutMillis) {
             try {
                 account.admitRequest();
                 return account.timeoutMillis(timeoutMillis);
@@ -110,7 +119,7 @@ final class ObservedSqlEngine implements SqlEngine {
         public PreparedSql prepare(String sql, List<Column.Type> declared) {
             long start = System.nanoTime();
             try {
-                return session.prepare(sql, declared);
+                return executor.prepare(sql, declared);
             } catch (SqlFailure e) {
                 observer.ended(sql, options, System.nanoTime() - start, e);
                 throw e;
@@ -121,7 +130,7 @@ final class ObservedSqlEngine implements SqlEngine {
         public void checkSyntax(String sql) {
             long start = System.nanoTime();
             try {
-                session.checkSyntax(sql);
+                executor.checkSyntax(sql);
             } catch (SqlFailure e) {
                 observer.ended(sql, options, System.nanoTime() - start, e);
                 throw e;
@@ -135,10 +144,10 @@ final class ObservedSqlEngine implements SqlEngine {
             // What is over at once is not worth a place in a list.
             Statements.Running running = statement.isBrief()
                     ? null
-                    : statements.begin(statement.sql(), options, this, () -> session.cancel(statementId));
+                    : statements.begin(statement.sql(), options, this, () -> executor.cancel(statementId));
             SqlResult result;
             try {
-                result = session.execute(statement, parameters, statementId, maxRows, admit(statement, timeoutMillis));
+                result = executor.execute(statement, parameters, statementId, maxRows, admit(timeoutMillis));
             } catch (SqlFailure e) {
                 statements.end(running);
                 observer.ended(statement.sql(), options, System.nanoTime() - start, e);
@@ -160,10 +169,10 @@ final class ObservedSqlEngine implements SqlEngine {
                 long timeoutMillis) {
             long start = System.nanoTime();
             Statements.Running running = statements.begin(statement.sql(), options, this,
-                    () -> session.cancel(statementId));
+                    () -> executor.cancel(statementId));
             SqlFailure failure = null;
             try {
-                return session.executeBatch(statement, rows, statementId, admit(statement, timeoutMillis));
+                return executor.executeBatch(statement, rows, statementId, admit(timeoutMillis));
             } catch (SqlFailure e) {
                 failure = e;
                 throw e;
@@ -174,120 +183,111 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
-        public boolean supportsWaitFreeQueries() {
-            return session.supportsWaitFreeQueries();
-        }
-
-        @Override
         public boolean cancel(long statementId) {
-            return session.cancel(statementId);
+            return executor.cancel(statementId);
         }
 
         @Override
         public void cancelAll() {
-            session.cancelAll();
+            executor.cancelAll();
         }
 
         @Override
-        public boolean autoCommit() {
-            return session.autoCommit();
-        }
-
-        @Override
-        public void setAutoCommit(boolean on) {
-            session.setAutoCommit(on);
-        }
-
-        @Override
-        public boolean readOnly() {
-            return session.readOnly();
-        }
-
-        @Override
-        public void setReadOnly(boolean on) {
-            session.setReadOnly(on);
-        }
-
-        @Override
-        public void setZone(ZoneId zone) {
-            session.setZone(zone);
+        public void attach(SessionState state) {
+            executor.attach(state);
         }
 
         @Override
         public void attach(Backend backend) {
-            session.attach(backend);
+            executor.attach(backend);
         }
 
         @Override
         public Notifications listen(String directory) {
-            return session.listen(directory);
+            return executor.listen(directory);
         }
 
         @Override
-        public void setSettings(Map<String, String> settings) {
-            session.setSettings(settings);
+        public void begin() {
+            executor.begin();
         }
 
         @Override
         public void commit() {
-            session.commit();
+            long start = System.nanoTime();
+            Statements.Running running = statements.begin("COMMIT", options, this, () -> false);
+            SqlFailure failure = null;
+            try {
+                executor.commit();
+            } catch (SqlFailure e) {
+                failure = e;
+                throw e;
+            } finally {
+                statements.end(running);
+                observer.ended("COMMIT", options, System.nanoTime() - start, failure);
+            }
+        }
+
+        @Override
+        public void discardTemporary() {
+            executor.discardTemporary();
         }
 
         @Override
         public void rollback() {
-            session.rollback();
+            executor.rollback();
         }
 
         @Override
         public int savepoint() {
-            return session.savepoint();
+            return executor.savepoint();
         }
 
         @Override
         public void rollbackTo(int savepoint) {
-            session.rollbackTo(savepoint);
+            executor.rollbackTo(savepoint);
         }
 
         @Override
         public boolean holdsRowLocks() {
-            return session.holdsRowLocks();
+            return executor.holdsRowLocks();
         }
 
         @Override
-        public boolean inTransaction() {
-            return session.inTransaction();
+        public boolean hasVersion() {
+            return executor.hasVersion();
         }
 
         @Override
         public boolean isAdministrator() {
-            return session.isAdministrator();
+            return executor.isAdministrator();
         }
 
         @Override
-        public String mount() {
-            return session.mount();
+        public boolean isReplica() {
+            return executor.isReplica();
         }
 
         @Override
         public List<SqlCatalog.Index> indexes() {
-            return session.indexes();
+            return executor.indexes();
         }
 
         @Override
         public SqlCatalog catalog() {
-            return session.catalog();
+            return executor.catalog();
         }
 
         @Override
         public SqlCatalog builtInCatalog() {
-            return session.builtInCatalog();
+            return executor.builtInCatalog();
         }
 
         @Override
         public void close() {
             try (Admission.Slot _ = slot.getAndSet(null)) {
                 statements.endAll(this);
-                session.close();
+                executor.close();
             }
         }
     }

@@ -2,7 +2,6 @@ package io.nokv.sql.api;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A connection over PostgreSQL's protocol, as the session functions and {@code pg_stat_activity} see it. Thread-safe unless noted. */
 public interface Backend {
@@ -30,19 +29,6 @@ public interface Backend {
 
     /** Returns the connections of all users to the same server, including this one. */
     List<Backend> all();
-
-    /**
-     * Changes a setting as SET does, and returns the new value. Only the thread that executes this connection's statement may call it.
-     *
-     * @param value null to reset the setting
-     */
-    String set(String name, @Nullable String value, boolean local);
-
-    /** Returns the setting {@code lock_timeout}; 0 for no limit. */
-    long lockTimeoutMillis();
-
-    /** Returns whether the current transaction has requested REPEATABLE READ by name. Only the executing thread may call it. */
-    boolean requestedRepeatableRead();
 
     /** Cancels the running statement, if there is one. Does not wait. */
     void cancel();

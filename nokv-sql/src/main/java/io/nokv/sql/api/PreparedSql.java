@@ -6,7 +6,11 @@ import java.util.List;
 /** A planned statement. Immutable; any session of the same engine with the same mount may execute it. */
 public interface PreparedSql {
     enum Kind {
-        QUERY, CHANGE, CONTROL
+        QUERY, CHANGE,
+        /** A statement that begins or ends a transaction. */
+        CONTROL,
+        /** Any other session command that returns no rows, such as SET or SAVEPOINT. */
+        COMMAND
     }
 
     String sql();

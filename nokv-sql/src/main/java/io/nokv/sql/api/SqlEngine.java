@@ -1,21 +1,26 @@
 package io.nokv.sql.api;
 
 import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.port.Clock;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Map;
 
 /** SQL over one namespace. Thread-safe; plans are shared by all sessions. */
 public interface SqlEngine extends AutoCloseable {
     /** MOUNT_NOT_FOUND as SqlFailure when the mount does not exist. */
     SqlSession open(SessionOptions options);
 
+    /** Opens the executor on which a session runs its statements. Fails as {@link #open} does. */
+    SqlExecutor openExecutor(SessionOptions options);
+
+    Clock clock();
+
     /** Plans a few typical statements so that the first user does not pay for class loading. */
     void warmUp();
 
     /** Returns the memory budget to which the protocols charge their sessions, requests and responses. */
-    default ServerMemory serverMemory() {
-        return ServerMemory.unlimited();
-    }
+    ServerMemory serverMemory();
 
     @Override
     void close();
@@ -27,11 +32,13 @@ public interface SqlEngine extends AutoCloseable {
      * @param zone in which times are read, written and taken apart; values of type TIMESTAMP are instants in any
      * @param ofPostgres whether the client is one of PostgreSQL, for which names of schemas are in lower case
      * @param maxStalenessMillis a query outside a transaction may miss what was acknowledged within so long before it
+     * @param defaults the server's values for settings
+     * @param settings the client's values, which override the defaults
      */
     record SessionOptions(String mount, String user, String principal, ZoneId zone, boolean ofPostgres,
-            long maxStalenessMillis) {
+            long maxStalenessMillis, Map<String, String> defaults, Map<String, String> settings) {
         public SessionOptions(String mount, String user, String principal, ZoneId zone, boolean ofPostgres) {
-            this(mount, user, principal, zone, ofPostgres, 0);
+            this(mount, user, principal, zone, ofPostgres, 0, Map.of(), Map.of());
         }
 
         public SessionOptions(String mount, String user, String principal, ZoneId zone) {
@@ -48,12 +55,16 @@ public interface SqlEngine extends AutoCloseable {
             this(mount, user, ZoneOffset.UTC);
         }
 
-        public SessionOptions withZone(ZoneId other) {
-            return new SessionOptions(mount, user, principal, other, ofPostgres, maxStalenessMillis);
+        public SessionOptions withDefaults(Map<String, String> values) {
+            return new SessionOptions(mount, user, principal, zone, ofPostgres, maxStalenessMillis, values, settings);
+        }
+
+        public SessionOptions withSettings(Map<String, String> values) {
+            return new SessionOptions(mount, user, principal, zone, ofPostgres, maxStalenessMillis, defaults, values);
         }
 
         public SessionOptions withMaxStalenessMillis(long millis) {
-            return new SessionOptions(mount, user, principal, zone, ofPostgres, millis);
+            return new SessionOptions(mount, user, principal, zone, ofPostgres, millis, defaults, settings);
         }
     }
 }

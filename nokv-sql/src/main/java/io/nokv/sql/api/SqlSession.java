@@ -2,11 +2,10 @@ package io.nokv.sql.api;
 
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
 
 /**
- * One connection's state: transaction, mode, default mount. Used by one thread at a time, except {@link #cancel}.
- * Everything refused or failed is a {@link SqlFailure}.
+ * A session for callers that execute one statement at a time, as JDBC does. A statement that fails is undone, and its transaction continues. Used by
+ * one thread at a time, except {@link #cancel}. Every error is a {@link SqlFailure}.
  */
 public interface SqlSession extends AutoCloseable {
     /** Parses, validates and plans, or finds the plan in the cache. */
@@ -22,19 +21,21 @@ public interface SqlSession extends AutoCloseable {
      */
     PreparedSql prepare(String sql, List<Column.Type> declared);
 
-    /** Fails with 42601 if the statement has a syntax error. An implementation need not resolve names or plan. */
-    default void checkSyntax(String sql) {
-        prepare(sql);
-    }
+    /** Fails with 42601 if the statement has a syntax error. It does not resolve names or plan. */
+    void checkSyntax(String sql);
 
     /**
      * Executes with parameters (types as {@link Column.Type} says, null for NULL). In autocommit mode a change is
      * committed when this returns; otherwise a transaction begins with the first statement. A query streams: its rows
      * come from the version at which it began, also after a later commit. At most one call at a time.
      *
+     * <p>
+     * A {@link PreparedSql#isBrief brief} query outside a transaction may be tried on a {@link io.nokv.base.system.WaitFree} thread. This method and
+     * {@link SqlResult#next} then throw {@code WouldWait} in place of every wait, and the query can be executed again.
+     *
      * @param statementId for {@link #cancel}; unique among the running statements of this session
      * @param maxRows 0: all
-     * @param timeoutMillis 0: none
+     * @param timeoutMillis 0 for the setting {@code statement_timeout}
      */
     SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis);
@@ -43,28 +44,10 @@ public interface SqlSession extends AutoCloseable {
      * Executes a change that returns no rows once for each of {@code rows}, one after the other; a session at another machine takes them in one
      * request.
      *
-     * @param timeoutMillis for each; 0: none
+     * @param timeoutMillis for each; 0 for the setting {@code statement_timeout}
      * @return how many rows each has changed
      */
-    default long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
-        long[] counts = new long[rows.size()];
-        for (int i = 0; i < counts.length; i++) {
-            try (SqlResult result = execute(statement, rows.get(i), statementId, 0, timeoutMillis)) {
-                counts[i] = result.updateCount();
-            } catch (SqlFailure e) {
-                throw e.inBatchRow(i);
-            }
-        }
-        return counts;
-    }
-
-    /**
-     * Whether a {@link PreparedSql#isBrief brief} query outside a transaction may be tried on a {@link io.nokv.base.system.WaitFree} thread.
-     * If so, {@link #execute} and {@link SqlResult#next} throw {@code WouldWait} in place of every wait, and the query can be executed again.
-     */
-    default boolean supportsWaitFreeQueries() {
-        return false;
-    }
+    long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis);
 
     /** Makes the running statement fail with 57014; true when it was running. Callable from any thread. */
     boolean cancel(long statementId);
@@ -82,18 +65,24 @@ public interface SqlSession extends AutoCloseable {
 
     boolean readOnly();
 
+    /** Sets a limit that no SQL statement can lift. Fails with 25001 once the transaction has run a statement. */
     void setReadOnly(boolean on);
 
-    /** Of statements that are executed from now on; see {@link SqlEngine.SessionOptions}. */
-    void setZone(ZoneId zone);
+    /** Returns whether the current transaction has read only one version so far, and has not been granted READ COMMITTED. */
+    boolean readsOneVersion();
 
-    /** Sets the values that {@code current_setting} and {@code pg_settings} return. The map is immutable and has lower-case keys. */
-    default void setSettings(Map<String, String> settings) {
-        throw new UnsupportedOperationException("this session does not support settings");
-    }
+    /**
+     * Requests a level for all later transactions, and for the current one unless it has run a query. A rollback does not undo the request.
+     *
+     * @param level a value of {@code default_transaction_isolation}
+     */
+    void setIsolation(String level);
 
-    /** Gives the session functions, such as {@code set_config}, access to the client's connection. */
-    default void attach(Backend backend) {}
+    /** Returns the value of the setting {@code TimeZone}. */
+    ZoneId zone();
+
+    /** Returns how long the settings allow the client to stay idle now, or 0 for no limit. */
+    long idleMillis();
 
     /** Fails with 25000 in autocommit mode. 40001: somebody else changed the same things; nothing happened. */
     void commit();
@@ -101,42 +90,22 @@ public interface SqlSession extends AutoCloseable {
     /** Without a transaction: nothing. */
     void rollback();
 
-    /** A mark for {@link #rollbackTo} in the transaction that is open. 25P01 in autocommit mode. */
-    int savepoint();
-
-    /** Takes back the changes since the mark; it can be used again. 25P01 in autocommit mode. */
-    void rollbackTo(int savepoint);
-
     /** Whether a transaction has begun that is not of one statement only; one that only read has a version to keep to. */
     boolean inTransaction();
 
-    /** Returns whether the open transaction holds locks of FOR UPDATE or FOR SHARE. */
-    default boolean holdsRowLocks() {
-        return false;
-    }
+    /** Returns whether the session holds locks for which other sessions may wait. */
+    boolean holdsLocks();
 
     String mount();
-
-    /** Returns whether the user is a superuser, or the database has no users. */
-    default boolean isAdministrator() {
-        return false;
-    }
 
     /** Tables, columns, keys and functions, for DatabaseMetaData. */
     SqlCatalog catalog();
 
     /** Returns the part of the {@link #catalog} that all sessions share. It reads nothing from the database. */
-    default SqlCatalog builtInCatalog() {
-        return catalog();
-    }
+    SqlCatalog builtInCatalog();
 
     /** The indexes of its mount beside the primary keys, for DatabaseMetaData. */
     List<SqlCatalog.Index> indexes();
-
-    /** Starts to follow the changes below a directory, with the rights of the session's user. The caller must close the result. */
-    default Notifications listen(String directory) {
-        throw new UnsupportedOperationException("this session does not support LISTEN");
-    }
 
     /** Rolls back and closes open results. */
     @Override

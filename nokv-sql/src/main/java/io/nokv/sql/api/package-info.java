@@ -1,5 +1,6 @@
 /**
- * What a front (Avatica endpoint, embedded driver) sees of SQL: {@link io.nokv.sql.api.SqlEngine} opens sessions,
- * a {@link io.nokv.sql.api.SqlSession} prepares and executes. No Avatica type and no Calcite type crosses this package.
+ * The interfaces between the protocols, the session and the engine. {@link io.nokv.sql.api.SqlEngine} opens a {@link io.nokv.sql.api.SqlSession},
+ * which {@code io.nokv.sql.session} implements. The session runs its statements on a {@link io.nokv.sql.api.SqlExecutor}, which
+ * {@code io.nokv.sql.engine} implements. No Avatica type and no Calcite type crosses this package.
  */
 package io.nokv.sql.api;

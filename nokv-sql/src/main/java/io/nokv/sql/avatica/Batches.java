@@ -35,9 +35,8 @@ final class Batches {
     static long[] update(ClientConnection c, OpenStatement s, PreparedSql plan, List<List<Object>> rows) {
         c.serves(s.id);
         s.closeCursor();
-        long timeout = RequestContext.current().timeoutMillis();
         return c.session.executeBatch(plan, rows, s.id,
-                timeout > 0 ? timeout : c.options.statementTimeoutMillis());
+                RequestContext.current().timeoutMillis());
     }
 
     /** One transaction in autocommit mode; inside an open transaction, the part before a failure stays in it. */

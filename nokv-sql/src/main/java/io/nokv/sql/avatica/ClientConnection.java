@@ -7,6 +7,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SessionMemory;
+import java.sql.Connection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -32,6 +33,10 @@ final class ClientConnection {
     /** The number of open sockets on which NoKV's driver has named this connection. */
     final AtomicInteger sockets = new AtomicInteger();
 
+    /** The isolation level that the client has received last. */
+    int reportedIsolation = Connection.TRANSACTION_REPEATABLE_READ;
+    /** The timer for the idle timeout that the session has set, or null. */
+    Scheduler.Timer idleTimer;
     private final MetaOptions limits;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -165,7 +170,7 @@ final class ClientConnection {
     boolean needsNoWait(OpenStatement s) {
         PreparedSql prepared = s.prepared;
         return prepared != null && prepared.kind() == PreparedSql.Kind.QUERY && prepared.isBrief() && s.cursor == null
-                && !begun && session.supportsWaitFreeQueries() && session.autoCommit() && !session.inTransaction();
+                && !begun && session.autoCommit() && !session.inTransaction();
     }
 
     void checkCursors() {

@@ -133,30 +133,43 @@ final class Connections {
     /** Closes every connection that nobody used for the time allowed. One in the middle of a request is not idle. */
     void closeIdle() {
         for (ClientConnection c : open.values()) {
-            if (c.idleNanos() < options.idleNanos() || !c.turns.tryAcquire()) {
-                continue;
-            }
-            try {
-                if (c.idleNanos() >= options.idleNanos() && open.remove(c.id, c)) {
-                    bury(c);
-                    release();
-                    c.close();
-                }
-            } finally {
-                c.turns.release();
-            }
+            closeIfIdle(c, options.idleNanos());
         }
     }
 
+    private void closeIfIdle(ClientConnection c, long limitNanos) {
+        if (c.idleNanos() < limitNanos || !c.turns.tryAcquire()) {
+            return;
+        }
+        try {
+            if (c.idleNanos() >= limitNanos && open.remove(c.id, c)) {
+                bury(c);
+                release();
+                c.close();
+            }
+        } finally {
+            c.turns.release();
+        }
+    }
+
+    /** Applies the session's own idle timeouts after a request. The caller has the connection's turn. */
+    void limitIdleTime(ClientConnection c) {
+        if (c.idleTimer != null) {
+            c.idleTimer.cancel();
+        }
+        long nanos = c.closed() ? 0 : c.session.idleMillis() * 1_000_000L;
+        c.idleTimer = nanos == 0 ? null : scheduler.after(nanos, "jdbc-idle-timeout", () -> closeIfIdle(c, nanos));
+    }
+
     /**
-     * Closes a connection that holds row locks, unless its client reconnects soon. The client has closed its socket, and NoKV's driver does so
+     * Closes a connection that holds locks, unless its client reconnects soon. The client has closed its socket, and NoKV's driver does so
      * only to reconnect at once.
      */
     void socketClosed(ClientConnection c) {
         scheduler.after(RECONNECT_NANOS, "jdbc-socket-closed", () -> {
             c.turns.acquire();
             try {
-                if (c.sockets.get() == 0 && !c.closed() && c.session.holdsRowLocks() && open.remove(c.id, c)) {
+                if (c.sockets.get() == 0 && !c.closed() && c.session.holdsLocks() && open.remove(c.id, c)) {
                     bury(c);
                     release();
                     c.close();

@@ -2,6 +2,8 @@ package io.nokv.sql.avatica;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.sql.type.Dialect;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Limits of {@link NokvMeta}.
@@ -17,10 +19,12 @@ import io.nokv.sql.type.Dialect;
  * @param keptFrameBytes heap for rows that were sent and may have to be sent again, of all connections together
  * @param begun remembers transactions of which the client's driver does not know
  * @param dialect of sessions that do not choose one
+ * @param settings the defaults of other settings
  */
 public record MetaOptions(String defaultMount, String productVersion, int maxConnections,
         int maxStatementsPerConnection, int maxCursorsPerConnection, long idleNanos,
-        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Dialect dialect) {
+        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Dialect dialect,
+        Map<String, String> settings) {
     /** Upper bound of {@code maxConnections}. */
     public static final int MOST_CONNECTIONS = 100_000;
 
@@ -39,6 +43,13 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
                 idleNanos, statementTimeoutMillis, keptFrameBytes, begun, Dialect.NOKV);
     }
 
+    public MetaOptions(String defaultMount, String productVersion, int maxConnections, int maxStatementsPerConnection,
+            int maxCursorsPerConnection, long idleNanos, long statementTimeoutMillis, long keptFrameBytes,
+            BegunTransactions begun, Dialect dialect) {
+        this(defaultMount, productVersion, maxConnections, maxStatementsPerConnection, maxCursorsPerConnection,
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, Map.of());
+    }
+
     /** 1,000 connections, 1,024 statements and 128 open results each, 30 minutes of idleness, an hour for a statement. */
     public static MetaOptions defaults() {
         return new MetaOptions("", "0.4.0", 1_000, 1_024, 128, 30L * 60 * 1_000_000_000L, 3_600_000L, 64L << 20,
@@ -47,36 +58,50 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
 
     public MetaOptions withDefaultMount(String mount) {
         return new MetaOptions(mount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, settings);
     }
 
     public MetaOptions withLimits(int connections, int statementsPerConnection, int cursorsPerConnection) {
         return new MetaOptions(defaultMount, productVersion, connections, statementsPerConnection, cursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect);
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, settings);
     }
 
     public MetaOptions withIdleNanos(long nanos) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, dialect);
+                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, settings);
     }
 
     public MetaOptions withStatementTimeoutMillis(long millis) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, dialect);
+                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, dialect, settings);
     }
 
     public MetaOptions withKeptFrameBytes(long bytes) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, dialect);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, dialect, settings);
     }
 
     public MetaOptions withBegunTransactions(BegunTransactions transactions) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, dialect);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, dialect,
+                settings);
     }
 
     public MetaOptions withDialect(Dialect other) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, other);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, other, settings);
+    }
+
+    public MetaOptions withSettings(Map<String, String> values) {
+        return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, values);
+    }
+
+    /** Returns the values with which a session starts. */
+    Map<String, String> defaultSettings() {
+        Map<String, String> values = new HashMap<>(settings);
+        values.putIfAbsent(Dialect.SETTING, dialect.label());
+        values.put("statement_timeout", Long.toString(Math.min(statementTimeoutMillis, Integer.MAX_VALUE)));
+        return values;
     }
 }

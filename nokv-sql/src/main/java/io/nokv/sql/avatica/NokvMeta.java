@@ -14,7 +14,6 @@ import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.sql.setting.SettingRegistry;
-import io.nokv.sql.type.Dialect;
 import java.security.Signature;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -181,6 +180,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             throw Failures.translate(e);
         } finally {
             c.end();
+            connections.limitIdleTime(c);
             c.turns.release();
         }
     }
@@ -193,8 +193,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (ch.id == null || ch.id.isEmpty() || ch.id.length() > 128) {
             throw Failures.of("08001", "BAD_CONNECTION_ID", "a connection id must be 1 to 128 characters long");
         }
-        OpenOptions open = OpenOptions.parse(info == null ? Map.of() : info, options.statementTimeoutMillis(),
-                options.dialect());
+        OpenOptions open = OpenOptions.parse(info == null ? Map.of() : info);
         if (connections.find(ch.id, context.principal()) != null) {
             return;
         }
@@ -208,12 +207,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             session = engine.open(new SqlEngine.SessionOptions(mount,
                     context.principal().isEmpty() ? open.user() : Principals.name(context.principal()),
                     context.principal(),
-                    open.zone()).withMaxStalenessMillis(open.maxStalenessMillis()));
-            if (open.dialect() != Dialect.NOKV || !open.snapshot().isEmpty()) {
-                session.setSettings(
-                        Map.of(Dialect.SETTING, open.dialect().label(), SettingRegistry.SNAPSHOT, open.snapshot()));
-            }
-            if (!open.snapshot().isEmpty()) {
+                    open.zone()).withMaxStalenessMillis(open.maxStalenessMillis())
+                    .withDefaults(options.defaultSettings()).withSettings(open.settings()));
+            if (open.settings().containsKey(SettingRegistry.SNAPSHOT)) {
                 // The first query resolves the snapshot, so a wrong name fails the connection attempt.
                 session.execute(session.prepare("SELECT 1"), List.of(), 0, 0, 0).close();
             }
@@ -265,14 +261,14 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 throw Failures.of("3D000", "UNKNOWN_CATALOG",
                         "catalog '" + wanted.getCatalog() + "' does not exist; NoKV does not use catalogs");
             }
-            checkIsolation(wanted.getTransactionIsolation());
+            setIsolation(c, wanted.getTransactionIsolation());
             if (wanted.isReadOnly() != null && wanted.isReadOnly() != s.readOnly()) {
                 s.setReadOnly(wanted.isReadOnly());
             }
             if (wanted.isAutoCommit() != null && wanted.isAutoCommit() != s.autoCommit()) {
                 s.setAutoCommit(wanted.isAutoCommit());
             }
-            return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), Connection.TRANSACTION_REPEATABLE_READ,
+            return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), isolation(c),
                     "", s.builtInCatalog().schema());
         });
     }
@@ -288,15 +284,24 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         throw Failures.of("3F000", "UNKNOWN_SCHEMA", "schema '" + wanted + "' does not exist");
     }
 
-    /** A weaker level is given the stronger one that we have, as JDBC allows. */
-    private static void checkIsolation(Integer level) {
-        if (level != null && level != Connection.TRANSACTION_READ_UNCOMMITTED
-                && level != Connection.TRANSACTION_READ_COMMITTED
-                && level != Connection.TRANSACTION_REPEATABLE_READ) {
-            throw Failures.of("0A000", "ISOLATION_NOT_SUPPORTED",
-                    "transaction isolation level " + level
-                            + " is not supported; transactions run at REPEATABLE READ (snapshot isolation)");
+    /** A stock client repeats the level of the last response with every other property, so only a different one is a request. */
+    private static void setIsolation(ClientConnection c, Integer level) {
+        if (level == null || (!c.options.instants() && level == c.reportedIsolation)) {
+            return;
         }
+        c.session.setIsolation(switch (level) {
+            case Connection.TRANSACTION_READ_UNCOMMITTED, Connection.TRANSACTION_READ_COMMITTED -> "read committed";
+            case Connection.TRANSACTION_REPEATABLE_READ -> "repeatable read";
+            default -> throw Failures.of("0A000", "ISOLATION_NOT_SUPPORTED", "transaction isolation level " + level
+                    + " is not supported; use READ COMMITTED or REPEATABLE READ (snapshot isolation)");
+        });
+    }
+
+    private static int isolation(ClientConnection c) {
+        c.reportedIsolation = c.session.readsOneVersion()
+                ? Connection.TRANSACTION_REPEATABLE_READ
+                : Connection.TRANSACTION_READ_COMMITTED;
+        return c.reportedIsolation;
     }
 
     @Override
@@ -416,7 +421,11 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     }
 
     private static Parameters parameters(ClientConnection c, OpenStatement s, List<TypedValue> values) {
-        return Parameters.of(s.prepared.parameters().size(), values, c.options.instants());
+        Parameters parameters = Parameters.of(s.prepared.parameters().size(), values, c.options.instants());
+        // A stock client sends timestamps in the zone of its connection, also after SET TIME ZONE.
+        return c.options.instants() || c.session.zone().equals(c.options.zone())
+                ? parameters
+                : parameters.inZone(c.options.zone());
     }
 
     private static OpenStatement prepared(ClientConnection c, int id) {
@@ -443,7 +452,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         }
         SqlResult result = c.session.execute(s.prepared, values, s.id,
                 context.maxRows() > 0 ? context.maxRows() : s.maxRows,
-                context.timeoutMillis() > 0 ? context.timeoutMillis() : c.options.statementTimeoutMillis());
+                context.timeoutMillis());
         if (!s.prepared.returnsRows()) {
             try (result) {
                 return one(MetaResultSet.count(c.id, s.id, Math.max(0, result.updateCount())));

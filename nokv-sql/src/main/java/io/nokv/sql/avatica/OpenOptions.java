@@ -2,9 +2,11 @@ package io.nokv.sql.avatica;
 
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.TreeMap;
@@ -17,21 +19,18 @@ import java.util.TreeMap;
  * @param zone of the session; UTC when the client names none
  * @param instants whether timestamps travel as instants; otherwise as the clocks of the zone show them, which is what
  *        Avatica's own client makes of them
- * @param statementTimeoutMillis 0 for none
+ * @param settings the values that the other properties give to settings of the session
  */
-record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long statementTimeoutMillis,
-        long maxStalenessMillis, Dialect dialect, String snapshot) {
+record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long maxStalenessMillis,
+        Map<String, String> settings) {
     private static final int MAX_LENGTH = 1_024;
 
-    /** @param defaultTimeoutMillis when the client names none */
-    static OpenOptions parse(Map<String, String> info, long defaultTimeoutMillis, Dialect defaultDialect) {
-        Dialect dialect = defaultDialect;
+    static OpenOptions parse(Map<String, String> info) {
+        Map<String, String> settings = new HashMap<>();
         String user = "";
         String mount = "";
-        String snapshot = "";
         ZoneId zone = ZoneOffset.UTC;
         boolean instants = false;
-        long timeout = defaultTimeoutMillis;
         long staleness = 0;
         for (Map.Entry<String, String> e : new TreeMap<>(info).entrySet()) {
             String name = e.getKey();
@@ -43,12 +42,13 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
             switch (name) {
                 case "user" -> user = value;
                 case "mount" -> mount = value;
-                case "snapshot" -> snapshot = value;
+                case "snapshot" -> settings.compute(SettingRegistry.SNAPSHOT, (_, _) -> value.isEmpty() ? null : value);
                 case "timeZone", "timezone" -> zone = zone(name, value);
                 case "instants" -> instants = Boolean.parseBoolean(value);
-                case "statementTimeoutMillis" -> timeout = millis(name, value);
+                case "statementTimeoutMillis" ->
+                    settings.put("statement_timeout", Long.toString(Math.min(millis(name, value), Integer.MAX_VALUE)));
                 case "maxStalenessMillis" -> staleness = millis(name, value);
-                case "dialect" -> dialect = dialect(value);
+                case "dialect" -> settings.put(Dialect.SETTING, dialect(value).label());
                 case "password" -> {
                     if (!value.isEmpty()) {
                         throw Failures.of("28000", "PASSWORD_NOT_SUPPORTED",
@@ -63,7 +63,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
             throw Failures.of("22023", "BAD_PROPERTY",
                     "connection property 'maxStalenessMillis' must be at most " + CallContext.MOST_STALENESS_MILLIS);
         }
-        return new OpenOptions(user, mount, zone, instants, timeout, staleness, dialect, snapshot);
+        return new OpenOptions(user, mount, zone, instants, staleness, settings);
     }
 
     private static Dialect dialect(String value) {

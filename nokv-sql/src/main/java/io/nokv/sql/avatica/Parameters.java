@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -55,6 +56,13 @@ record Parameters(List<Object> values, List<Column.Type> types) {
             }
         }
         return new Parameters(values, types);
+    }
+
+    /** Returns the parameters with each local timestamp converted to its instant in a zone. */
+    Parameters inZone(ZoneId zone) {
+        List<Object> converted = new ArrayList<>(values);
+        converted.replaceAll(value -> value instanceof LocalDateTime time ? time.atZone(zone).toInstant() : value);
+        return new Parameters(converted, types);
     }
 
     private static Column.Type typeOf(Object value) {

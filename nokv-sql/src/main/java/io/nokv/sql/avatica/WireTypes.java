@@ -103,7 +103,7 @@ final class WireTypes {
         Meta.StatementType kind = switch (prepared.kind()) {
             case QUERY -> Meta.StatementType.SELECT;
             case CHANGE -> Meta.StatementType.UPDATE;
-            case CONTROL -> Meta.StatementType.OTHER_DDL;
+            case CONTROL, COMMAND -> Meta.StatementType.OTHER_DDL;
         };
         return new EncodedSignature(columns, prepared.sql(), parameters, kind);
     }

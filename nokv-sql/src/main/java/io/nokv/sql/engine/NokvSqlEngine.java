@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.CallContext;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.Catalog;
@@ -24,6 +26,7 @@ import io.nokv.sql.exec.region.FragmentRunner;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
+import io.nokv.sql.session.Session;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -116,10 +119,20 @@ public final class NokvSqlEngine implements SqlEngine {
 
     @Override
     public SqlSession open(SessionOptions options) {
+        return Session.open(this, options);
+    }
+
+    @Override
+    public SqlExecutor openExecutor(SessionOptions options) {
         return open(options, namespace, () -> true);
     }
 
-    private SqlSession open(SessionOptions options, LocalNamespace seen, BooleanSupplier administers) {
+    @Override
+    public Clock clock() {
+        return ports.clock();
+    }
+
+    private SqlExecutor open(SessionOptions options, LocalNamespace seen, BooleanSupplier administers) {
         requireOpen();
         try {
             CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
@@ -127,7 +140,7 @@ public final class NokvSqlEngine implements SqlEngine {
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
-        return new Session(this, options, seen, administers);
+        return new SessionExecutor(this, options, seen, administers);
     }
 
     /**
@@ -141,6 +154,16 @@ public final class NokvSqlEngine implements SqlEngine {
         return new SqlEngine() {
             @Override
             public SqlSession open(SessionOptions options) {
+                return Session.open(this, options);
+            }
+
+            @Override
+            public Clock clock() {
+                return all.clock();
+            }
+
+            @Override
+            public SqlExecutor openExecutor(SessionOptions options) {
                 return all.open(options, seen.apply(options.principal()),
                         () -> administers.test(options.principal()));
             }

@@ -5,7 +5,6 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
-import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.type.Dialect;
 import java.util.BitSet;
@@ -47,12 +46,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
 
     @Override
     public Kind kind() {
-        return plan.control() != null ? Kind.CONTROL : plan.change() != null ? Kind.CHANGE : Kind.QUERY;
-    }
-
-    @Override
-    public boolean isCommit() {
-        return plan.control() == ControlStatement.COMMIT;
+        return plan.change() != null ? Kind.CHANGE : Kind.QUERY;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
@@ -13,8 +14,8 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.pgcatalog.CatalogNames;
-import java.time.ZoneId;
-import java.util.Map;
+import io.nokv.sql.type.Dialect;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +26,11 @@ final class SessionContext {
     final LocalNamespace namespace;
     final BooleanSupplier administers;
     final ActiveStatements active = new ActiveStatements(this::releaseTemporary);
-    final SnapshotPin pin = new SnapshotPin();
+    final SnapshotPin pin = new SnapshotPin(this::state);
     final TempTables temporary;
     final SessionTransaction transaction;
-    private SessionOptions options;
-    private Map<String, String> settings = Map.of();
+    private final SessionOptions options;
+    private @Nullable SessionState state;
     /** Null unless the client uses PostgreSQL's protocol. */
     private @Nullable Backend backend;
     private @Nullable ShortAttempt shortAttempt;
@@ -41,7 +42,7 @@ final class SessionContext {
         this.namespace = namespace;
         this.administers = administers;
         this.temporary = new TempTables(engine, active::temporaryInUse);
-        this.transaction = new SessionTransaction(namespace, temporary, active, pin);
+        this.transaction = new SessionTransaction(namespace, temporary, active, pin, this::state);
     }
 
     private void releaseTemporary() {
@@ -52,17 +53,16 @@ final class SessionContext {
         return options;
     }
 
-    void setZone(ZoneId zone) {
-        options = options.withZone(zone);
+    SessionState state() {
+        return Objects.requireNonNull(state);
     }
 
-    void setSettings(Map<String, String> values) {
-        pin.set(values);
-        settings = values;
+    Dialect dialect() {
+        return Dialect.of(state().values(), options.ofPostgres());
     }
 
-    boolean isOfPostgres() {
-        return options.ofPostgres();
+    void attach(SessionState ofSession) {
+        state = ofSession;
     }
 
     void attach(Backend connection) {
@@ -105,7 +105,7 @@ final class SessionContext {
             transaction.begin();
         }
         if (pin.isSet()) {
-            return namespace.view(pin.version(namespace, options, engine.ports().clock()));
+            return namespace.view(pin.version(namespace, options.mount(), engine.ports().clock()));
         }
         if (transaction.inBlock()) {
             return transaction.isDirty() ? null : namespace.view(transaction.begin().version());
@@ -115,11 +115,11 @@ final class SessionContext {
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */
     boolean keepsSnapshot() {
-        return transaction.requestedRepeatableRead() || (backend != null && backend.requestedRepeatableRead());
+        return state().isolation() == SessionState.Isolation.REPEATABLE_READ;
     }
 
     long lockTimeoutMillis() {
-        return backend == null ? 0 : backend.lockTimeoutMillis();
+        return state().lockTimeoutMillis();
     }
 
     private Execution.Terms terms(long timeoutMillis, boolean locks) {
@@ -131,13 +131,15 @@ final class SessionContext {
                                 .failure(
                                         "cannot create, retire, restore or clone a snapshot inside a transaction block or a statement that locks rows")
                         : null;
-        return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
+        return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
-                settings, administers, backend, CatalogNames.INSTANCE, temporary.workspace());
+                state().values(), administers, state(), backend, CatalogNames.INSTANCE, temporary.workspace());
     }
 
     private int longScan() {
-        return "0".equals(settings.get("max_parallel_workers_per_gather")) ? Integer.MAX_VALUE : engine.longScan();
+        return "0".equals(state().values().get("max_parallel_workers_per_gather"))
+                ? Integer.MAX_VALUE
+                : engine.longScan();
     }
 
     private Topology topology() {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The planner as one session sees it, with its dialect, its temporary relations and the views that its user may read. */
@@ -22,13 +23,14 @@ final class SessionPlans {
     private final TempTables temporary;
     private final Function<String, @Nullable ViewDefinition> stored;
     private final BooleanSupplier cancelled;
-    private Dialect dialect = Dialect.NOKV;
+    private final Supplier<Dialect> dialect;
 
     SessionPlans(NokvSqlEngine engine, TempTables temporary, Function<String, @Nullable ViewDefinition> stored,
-            BooleanSupplier cancelled) {
+            Supplier<Dialect> dialect, BooleanSupplier cancelled) {
         this.engine = engine;
         this.temporary = temporary;
         this.stored = stored;
+        this.dialect = dialect;
         this.cancelled = cancelled;
     }
 
@@ -40,13 +42,9 @@ final class SessionPlans {
         }
     }
 
-    void setDialect(Dialect dialect) {
-        this.dialect = dialect;
-    }
-
     Prepared prepare(String sql, List<Column.Type> declared) {
         return plan(sql, declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared),
-                dialect,
+                dialect.get(),
                 temporary.current().definitions());
     }
 
@@ -61,8 +59,7 @@ final class SessionPlans {
     /** Returns the statement, planned again if a relation has been redefined since. Fails with 0A000 if its columns would change. */
     Prepared current(Prepared prepared) {
         TempDefinitions definitions = temporary.current().definitions();
-        if (prepared.plan().control() != null
-                || (prepared.temporary().equals(definitions) && prepared.hasCurrentViews(stored))) {
+        if (prepared.temporary().equals(definitions) && prepared.hasCurrentViews(stored)) {
             return prepared;
         }
         WaitFree.refuse();
@@ -89,7 +86,7 @@ final class SessionPlans {
      */
     ViewDefinition defineView(RelationStatement.CreateView view, @Nullable ViewDefinition old) {
         StatementRelations.requireNoEffects(view.query());
-        Prepared query = plan(view.query(), List.of(), dialect,
+        Prepared query = plan(view.query(), List.of(), dialect.get(),
                 view.temporary() ? temporary.current().definitions() : TempDefinitions.NONE);
         if (!view.temporary() && query.views().containsKey(view.name())) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure(

@@ -2,41 +2,36 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.parse.ControlStatement;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The transaction state of one session: its modes, and the transaction of the namespace, which begins when it is first needed. */
+/** The uncommitted work of one session: its temporary tables, and the transaction of the namespace, which begins when it is first needed. */
 final class SessionTransaction {
     private final LocalNamespace namespace;
     private final TempTables temporary;
     private final ActiveStatements active;
     private final SnapshotPin pin;
-    private boolean autoCommit = true;
-    private boolean readOnly;
+    private final Supplier<SessionState> state;
     private boolean block;
-    private boolean blockReadOnly;
-    private boolean repeatableRead;
     private @Nullable NamespaceTxn txn;
     private boolean dirty;
     private boolean hadLockingClause;
     private boolean mayAdvance;
 
-    SessionTransaction(LocalNamespace namespace, TempTables temporary, ActiveStatements active, SnapshotPin pin) {
+    SessionTransaction(LocalNamespace namespace, TempTables temporary, ActiveStatements active, SnapshotPin pin,
+            Supplier<SessionState> state) {
         this.namespace = namespace;
         this.temporary = temporary;
         this.active = active;
         this.pin = pin;
-        this.readOnly = namespace.isReadOnly();
+        this.state = state;
     }
 
     /** Returns whether the transaction outlasts the statement. */
     boolean inBlock() {
-        return block || !autoCommit;
-    }
-
-    boolean isInProgress() {
-        return block || txn != null;
+        return block;
     }
 
     /** Returns the transaction of the namespace if it has begun. */
@@ -86,18 +81,8 @@ final class SessionTransaction {
         dirty |= count != 0;
     }
 
-    void beginBlock(ControlStatement begin) {
-        if (isInProgress()) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("a transaction is already in progress");
-        }
+    void beginBlock() {
         block = true;
-        blockReadOnly = begin == ControlStatement.BEGIN_READ_ONLY;
-        repeatableRead = begin == ControlStatement.BEGIN_REPEATABLE_READ;
-    }
-
-    /** Returns whether BEGIN has named REPEATABLE READ. */
-    boolean requestedRepeatableRead() {
-        return block && repeatableRead;
     }
 
     void end(boolean commit) {
@@ -116,7 +101,6 @@ final class SessionTransaction {
         } finally {
             temporary.rollback();
             block = false;
-            blockReadOnly = false;
             dirty = false;
             txn = null;
             if (ending != null) {
@@ -126,51 +110,20 @@ final class SessionTransaction {
     }
 
     int savepoint() {
-        requireBlock();
         int mark = begin().mark();
         temporary.savepoint(mark);
         return mark;
     }
 
     void rollbackTo(int savepoint) {
-        requireBlock();
         active.detachResults();
         begin().rollbackTo(savepoint);
         temporary.rollbackTo(savepoint);
     }
 
-    private void requireBlock() {
-        if (!inBlock()) {
-            throw SqlState.NO_ACTIVE_TRANSACTION.failure("savepoints can only be used in transactions");
-        }
-    }
-
-    boolean autoCommit() {
-        return autoCommit;
-    }
-
-    void setAutoCommit(boolean on) {
-        if (on && inBlock()) {
-            end(true);
-        }
-        autoCommit = on;
-    }
-
-    /** Returns the mode that the client has set. */
-    boolean readOnlyMode() {
-        return readOnly;
-    }
-
-    void setReadOnlyMode(boolean on) {
-        if (on != readOnly && txn != null) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("cannot change the read-only mode inside a transaction");
-        }
-        readOnly = on;
-    }
-
     /** Returns whether changes are rejected, for any reason. */
     boolean isReadOnly() {
-        return readOnly || pin.isSet() || (block && blockReadOnly) || namespace.isReadOnly();
+        return state.get().readOnly() || pin.isSet() || namespace.isReadOnly();
     }
 
     /** Fails with 25006 if the session is read-only. The action completes "cannot". */

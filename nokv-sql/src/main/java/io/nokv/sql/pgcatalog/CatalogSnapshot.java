@@ -14,12 +14,14 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.setting.Setting;
 import io.nokv.sql.setting.SettingRegistry;
+import io.nokv.sql.setting.Settings;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -180,16 +182,18 @@ final class CatalogSnapshot {
                 : schema.name();
     }
 
-    /** Returns the session's value of a setting, or null for an unknown name. A JDBC session has the defaults and its own zone. */
+    /** Returns the session's value of a setting, or null for an unknown name. */
     @Nullable
     String setting(String name) {
-        String key = name.toLowerCase(Locale.ROOT);
-        String value = assigned.getOrDefault(key, execution.setting(key));
-        if (value == null && key.equals("timezone")) {
-            return execution.zone().getId().equals("Z") ? "UTC" : execution.zone().getId();
+        Setting setting = SettingRegistry.find(name);
+        if (setting == null) {
+            return null;
         }
-        Setting setting = SettingRegistry.find(key);
-        return value == null && setting != null ? setting.initial() : value;
+        String key = setting.key();
+        if (Settings.isMode(key)) {
+            return execution.terms().session().show(key);
+        }
+        return Objects.requireNonNullElse(assigned.getOrDefault(key, execution.setting(key)), setting.initial());
     }
 
     /** Changes a setting of the session, and returns the new value. */
@@ -200,7 +204,7 @@ final class CatalogSnapshot {
                             "cannot set configuration parameters during a parallel scan; call set_config in a"
                                     + " separate statement");
         }
-        String result = backend("set_config").set(name, value, local);
+        String result = execution.terms().session().set(name, value, local);
         assigned.put(name.toLowerCase(Locale.ROOT), result);
         return result;
     }

@@ -8,14 +8,12 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeRewriter;
-import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.GivenRows;
 import io.nokv.sql.parse.IndexStatement;
@@ -102,9 +100,7 @@ public final class SqlPlanner {
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
                     .with(fragments, statement.locks, statement.usesPaths, statement.cheap);
-            if (planned.control() == null) {
-                warm = true;
-            }
+            warm = true;
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
             throw SqlErrors.of(e);
@@ -196,11 +192,9 @@ public final class SqlPlanner {
                             ? explain(parsed, parsed.explain())
                             : plan(parsed);
                 }
-                case SessionCommand command -> new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE,
-                        null, null, ControlStatement.of(command), false);
-                case UserStatement _,IndexStatement _,RelationStatement _ ->
+                case SessionCommand _,UserStatement _,IndexStatement _,RelationStatement _ ->
                     throw new IllegalArgumentException(
-                            "a statement that manages users, indexes, tables or views has no query plan");
+                            "a statement that manages the session, users, indexes, tables or views has no query plan");
             };
         }
 
@@ -216,19 +210,18 @@ public final class SqlPlanner {
                 List<Column> columns = columns(converted, tree);
                 return new PlannedStatement(sql, columns, converted.parameters,
                         ResultColumns.conform(operator, columns, converted.type), converted.lowering.slots(), null,
-                        null, null,
-                        converted.brief);
+                        null, converted.brief);
             }
             if (returning == null) {
                 return new PlannedStatement(sql, List.of(), converted.parameters, operator, converted.lowering.slots(),
-                        change, null, null, converted.brief);
+                        change, null, converted.brief);
             }
             Converted row = convert(ReturningClause.query(parsed, parameterCount, relations),
                     declared.subList(0, Math.min(declared.size(), parameterCount)), converted.parameters);
             List<Column.Type> parameters = row.parameters.subList(0, parameterCount);
             List<Column> columns = columns(row, returning);
             return new PlannedStatement(sql, columns, List.copyOf(parameters), operator, converted.lowering.slots(),
-                    change, ResultColumns.conform(row.plan.operator(), columns, row.type), null,
+                    change, ResultColumns.conform(row.plan.operator(), columns, row.type),
                     false);
         }
 
@@ -262,8 +255,7 @@ public final class SqlPlanner {
             };
             Column column = new Column("plan", "", Column.Type.VARCHAR, 0, 0, false, "");
             return new PlannedStatement(sql, List.of(column), converted.parameters, lines, converted.lowering.slots(),
-                    null, null, null,
-                    false);
+                    null, null, false);
         }
 
         private record Converted(PlanNode plan, Lowering lowering, RelDataType type, List<List<String>> origins,

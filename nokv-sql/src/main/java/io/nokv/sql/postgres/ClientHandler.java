@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.session.Listeners;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.Future;
@@ -491,7 +492,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private void open() {
         PostgresSession opened = null;
         try {
-            opened = login.open(process, secret, endpoint.clock());
+            opened = login.open(process, secret);
         } finally {
             if (opened == null) {
                 endpoint.limits().sessions().giveBack(1);

@@ -1,9 +1,10 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.session.Executions;
+import io.nokv.sql.session.Transaction;
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A client that has logged in, as SQL functions see it. */
 record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, PostgresSession session, int processId,
@@ -17,7 +18,7 @@ record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, Postgre
     @Override
     public Activity activity() {
         Transaction transaction = session.transaction();
-        EngineSession.Started last = session.lastStatement();
+        Executions.Started last = session.lastStatement();
         String state = session.isExecuting() ? "active" : switch (transaction.status()) {
             case 'T' -> "idle in transaction";
             case 'E' -> "idle in transaction (aborted)";
@@ -30,21 +31,6 @@ record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, Postgre
     @Override
     public List<Backend> all() {
         return endpoint.backends();
-    }
-
-    @Override
-    public String set(String name, @Nullable String value, boolean local) {
-        return session.transaction().set(name, value, local);
-    }
-
-    @Override
-    public long lockTimeoutMillis() {
-        return session.transaction().settings().lockTimeoutMillis();
-    }
-
-    @Override
-    public boolean requestedRepeatableRead() {
-        return session.transaction().requestedRepeatableRead();
     }
 
     @Override

@@ -1,19 +1,16 @@
 package io.nokv.sql.postgres;
 
 import io.netty.buffer.ByteBuf;
-import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.setting.SettingRules;
-import io.nokv.sql.setting.Settings;
-import io.nokv.sql.type.Dialect;
+import io.nokv.sql.session.Session;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -121,37 +118,23 @@ final class Login {
     }
 
     /** Opens the session that the client wants and tells it so. */
-    PostgresSession open(int process, int secret, Clock clock) {
-        Settings settings = Settings.defaults(user(), options.statementTimeoutMillis());
-        if (options.dialect() != Dialect.NOKV) {
-            settings = settings.with(Dialect.SETTING, List.of(options.dialect().label()));
-        }
-        settings = applyOptions(parameters.getOrDefault("options", ""), settings);
-        for (Map.Entry<String, String> parameter : parameters.entrySet()) {
-            if (!Set.of("user", "database", "replication", "options").contains(parameter.getKey())) {
-                settings = apply(parameter.getKey(), parameter.getValue(), settings);
+    PostgresSession open(int process, int secret) {
+        Map<String, String> settings = parseOptions(parameters.getOrDefault("options", ""));
+        parameters.forEach((name, value) -> {
+            if (!Set.of("user", "database", "replication", "options").contains(name)) {
+                settings.put(name, value);
             }
-        }
-        SqlSession sql = session(settings);
-        settings = (sql.readOnly() ? settings.asStandby() : settings).withDefaultModes();
+        });
+        Session session = session(settings);
         ByteBuf buffer = out.buffer();
         Reply.authentication(buffer, 0, NOTHING);
-        settings.report((name, value) -> Reply.parameterStatus(buffer, name, value));
+        session.transaction().settings().report((name, value) -> Reply.parameterStatus(buffer, name, value));
         Reply.backendKey(buffer, process, secret);
-        return new PostgresSession(sql, settings, out, clock, engine.serverMemory());
+        return new PostgresSession(session, out, engine.serverMemory());
     }
 
-    private static Settings apply(String written, String value, Settings settings) {
-        String name = Settings.key(written);
-        Settings changed = settings.with(name, SettingRules.split(name, value));
-        if (changed.readOnly()) {
-            throw SettingRules.unsupported(name, value, "default_transaction_read_only");
-        }
-        return changed;
-    }
-
-    private static Settings applyOptions(String text, Settings defaults) {
-        Settings settings = defaults;
+    private static Map<String, String> parseOptions(String text) {
+        Map<String, String> settings = new LinkedHashMap<>();
         Matcher option = OPTION.matcher(text.strip());
         int at = 0;
         while (at < text.strip().length()) {
@@ -159,7 +142,7 @@ final class Login {
                 throw new SqlFailure("22023", "INVALID_PARAMETER",
                         "invalid command-line argument for server process: " + text.strip().substring(at), null);
             }
-            settings = apply(option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1"), settings);
+            settings.put(option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1"));
             at = option.end();
         }
         return settings;
@@ -169,7 +152,7 @@ final class Login {
      * The database is the mount. Clients that name none send the name of the user, and get the default mount unless there is
      * one of that name.
      */
-    private SqlSession session(Settings settings) {
+    private Session session(Map<String, String> settings) {
         String database = parameters.getOrDefault("database", "");
         boolean named = !database.isEmpty() && !database.equals(user());
         try {
@@ -196,8 +179,8 @@ final class Login {
         return principal.isEmpty() ? user() : Principals.name(principal);
     }
 
-    private SqlSession session(String mount, Settings settings) {
-        return engine.open(new SqlEngine.SessionOptions(mount, sessionUser(), principal,
-                settings.zone(), true));
+    private Session session(String mount, Map<String, String> settings) {
+        return Session.open(engine, new SqlEngine.SessionOptions(mount, sessionUser(), principal, ZoneOffset.UTC, true)
+                .withDefaults(options.defaultSettings()).withSettings(settings));
     }
 }

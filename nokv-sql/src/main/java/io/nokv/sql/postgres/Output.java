@@ -12,6 +12,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.session.Statement;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

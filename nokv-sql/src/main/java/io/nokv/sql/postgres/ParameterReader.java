@@ -1,18 +1,15 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.api.SqlFailure;
-
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.session.TextParameters;
 import io.nokv.sql.type.DataType;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Parameters as a client sends them, as values that the engine takes. Text of most types is left to the engine, which reads it
@@ -26,16 +23,10 @@ final class ParameterReader {
         if (value == null) {
             return null;
         }
-        DataType known = DataTypes.ofOid(type);
         if (!binary) {
-            String text = MessageReader.utf8(value, 0, value.length);
-            if (known != null && known.id() == Column.Type.REAL) {
-                // The statement may widen it.
-                return ((Double) known.parse(text, ZoneOffset.UTC)).floatValue();
-            }
-            return type == PostgresType.BYTEA.oid() ? bytes(text) : text;
+            return TextParameters.read(MessageReader.utf8(value, 0, value.length), type);
         }
-
+        DataType known = DataTypes.ofOid(type);
         if (known == null) {
             throw new SqlFailure("0A000", "NOT_SUPPORTED",
                     "parameter " + number + ": binary values of the type with OID " + type

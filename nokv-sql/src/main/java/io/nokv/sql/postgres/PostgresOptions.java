@@ -1,8 +1,9 @@
 package io.nokv.sql.postgres;
 
 import io.netty.handler.ssl.SslContext;
-import io.nokv.sql.type.Dialect;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Where and within which limits the endpoint serves.
@@ -14,16 +15,16 @@ import java.net.InetSocketAddress;
  * @param idleSeconds after which a silent client is let go that has a transaction open or takes no answers
  * @param ioThreads of Netty
  * @param tls for TLS connections only; null for plain text
- * @param dialect of sessions that do not choose one
+ * @param settings the defaults of other settings
  */
 public record PostgresOptions(InetSocketAddress address, String defaultMount, int maxMessageBytes,
-        long statementTimeoutMillis, int idleSeconds, int ioThreads, SslContext tls, Dialect dialect) {
+        long statementTimeoutMillis, int idleSeconds, int ioThreads, SslContext tls, Map<String, String> settings) {
     /** Unlike PostgreSQL's 5432, which a PostgreSQL on the same machine has. */
     public static final int DEFAULT_PORT = 8432;
 
     public PostgresOptions(InetSocketAddress address, String defaultMount, int maxMessageBytes,
             long statementTimeoutMillis, int idleSeconds, int ioThreads, SslContext tls) {
-        this(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads, tls, Dialect.NOKV);
+        this(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads, tls, Map.of());
     }
 
     /** Loopback, 4 MiB messages, an hour for a statement, 30 minutes, a thread for each core, plain text. */
@@ -34,31 +35,38 @@ public record PostgresOptions(InetSocketAddress address, String defaultMount, in
 
     public PostgresOptions withAddress(InetSocketAddress to) {
         return new PostgresOptions(to, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads,
-                tls, dialect);
+                tls, settings);
     }
 
     public PostgresOptions withDefaultMount(String mount) {
         return new PostgresOptions(address, mount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads,
-                tls, dialect);
+                tls, settings);
     }
 
     public PostgresOptions withLimits(int messageBytes, long timeoutMillis) {
         return new PostgresOptions(address, defaultMount, messageBytes, timeoutMillis, idleSeconds, ioThreads, tls,
-                dialect);
+                settings);
     }
 
     public PostgresOptions withIdleSeconds(int seconds) {
         return new PostgresOptions(address, defaultMount, maxMessageBytes, statementTimeoutMillis, seconds, ioThreads,
-                tls, dialect);
+                tls, settings);
     }
 
     public PostgresOptions withTls(SslContext context) {
         return new PostgresOptions(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds,
-                ioThreads, context, dialect);
+                ioThreads, context, settings);
     }
 
-    public PostgresOptions withDialect(Dialect other) {
+    public PostgresOptions withSettings(Map<String, String> other) {
         return new PostgresOptions(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds,
                 ioThreads, tls, other);
+    }
+
+    /** Returns the values with which a session starts. */
+    Map<String, String> defaultSettings() {
+        Map<String, String> values = new HashMap<>(settings);
+        values.put("statement_timeout", Long.toString(Math.min(statementTimeoutMillis, Integer.MAX_VALUE)));
+        return values;
     }
 }

@@ -3,20 +3,26 @@ package io.nokv.sql.postgres;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.memory.ServerMemory;
-import io.nokv.base.port.Clock;
 import io.nokv.base.system.WaitFree;
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.session.Executions;
+import io.nokv.sql.session.Portal;
+import io.nokv.sql.session.Portals;
+import io.nokv.sql.session.PreparedStatements;
+import io.nokv.sql.session.Preparer;
+import io.nokv.sql.session.Session;
+import io.nokv.sql.session.Statement;
+import io.nokv.sql.session.Transaction;
 import io.nokv.sql.setting.Settings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,17 +31,16 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The message flow of an authenticated client: simple queries, extended queries and COPY. {@link Transaction} owns the transaction status, and
- * {@link PortalRunner} executes. Used by one thread at a time, except where a method says otherwise.
+ * The message flow of an authenticated client: simple queries, extended queries and COPY. The {@link Session} owns all state, and
+ * {@link PortalRunner} sends results. Used by one thread at a time, except where a method says otherwise.
  */
 final class PostgresSession implements AutoCloseable {
-    private final SqlSession sql;
+    private final Session session;
     private final Output out;
-    private final EngineSession engine;
+    private final Executions executions;
     private final Transaction transaction;
     private final Preparer preparer;
     private final PortalRunner runner;
-    private final SessionMemory memory;
     private final SessionMemory.Charge copyMemory;
     private final MemoryPool rowPool;
     private final PreparedStatements statements;
@@ -58,28 +63,28 @@ final class PostgresSession implements AutoCloseable {
     /** The number of ReadyForQuery messages so far. */
     private final AtomicLong completed = new AtomicLong();
 
-    PostgresSession(SqlSession sql, Settings settings, Output out, Clock clock, ServerMemory budget) {
-        this.memory = new SessionMemory(budget.sessions());
-        this.copyMemory = memory.newCharge();
-        this.rowPool = budget.rows();
-        this.statements = new PreparedStatements(memory);
-        this.portals = new Portals(memory);
-        this.sql = sql;
+    PostgresSession(Session session, Output out, ServerMemory budget) {
+        this.session = session;
         this.out = out;
-        this.reported = settings;
-        this.engine = new EngineSession(sql, clock);
-        this.transaction = new Transaction(engine, portals, new Listeners(sql), settings, memory,
+        this.copyMemory = session.memory().newCharge();
+        this.rowPool = budget.rows();
+        this.executions = session.executions();
+        this.transaction = session.transaction();
+        this.preparer = session.preparer();
+        this.statements = preparer.statements();
+        this.portals = preparer.portals();
+        this.reported = transaction.settings();
+        this.runner = new PortalRunner(session, out);
+        transaction.sendWarningsTo(
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
-        this.preparer = new Preparer(sql, transaction, portals, statements);
-        this.runner = new PortalRunner(transaction, engine, preparer, statements, portals, out);
     }
 
     void attach(Backend backend) {
-        sql.attach(backend);
+        session.executor().attach(backend);
     }
 
     String mount() {
-        return sql.mount();
+        return session.mount();
     }
 
     Transaction transaction() {
@@ -87,13 +92,13 @@ final class PostgresSession implements AutoCloseable {
     }
 
     /** Returns the running or last statement. Callable from any thread. */
-    EngineSession.Started lastStatement() {
-        return engine.last();
+    Executions.Started lastStatement() {
+        return executions.last();
     }
 
     /** Returns whether a statement is running. Callable from any thread. */
     boolean isExecuting() {
-        return engine.isRunning();
+        return executions.isRunning();
     }
 
     /** Returns the number of queries that have ended with ReadyForQuery. Callable from any thread. */
@@ -129,7 +134,8 @@ final class PostgresSession implements AutoCloseable {
     /** A statement that locks or changes rows first reads the rest of all open results. */
     private boolean startsShort(Portal portal) {
         PreparedSql prepared = portal.statement.prepared();
-        return portal.statement.command() == null && prepared != null && prepared.startsShort(sql.holdsRowLocks())
+        return portal.statement.command() == null && prepared != null
+                && prepared.startsShort(session.executor().holdsRowLocks())
                 && !portals.hasOpenResult();
     }
 
@@ -184,7 +190,7 @@ final class PostgresSession implements AutoCloseable {
      * @return false, with nothing changed or written, if another thread has to {@link #serve} it
      */
     boolean tryServe(Request request) {
-        if (skipping || inTransaction() || !sql.supportsWaitFreeQueries() || out.isFull() || !out.isDrained()
+        if (skipping || inTransaction() || out.isFull() || !out.isDrained()
                 || portals.hasOpenResult()) {
             return false;
         }
@@ -192,7 +198,7 @@ final class PostgresSession implements AutoCloseable {
             case Request.Bind r -> serve(r, false);
             case Request.Describe r -> serve(r, false);
             case Request.Execute r when r.maxRows() == 0 && portals.find(r.portal()) instanceof Portal portal
-                    && portal.runnable && !portal.isStarted() && portal.statement.isPointQuery() -> {
+                    && portal.isRunnable() && !portal.isStarted() && portal.statement.isPointQuery() -> {
                 return tryQuery(portal);
             }
             case Request.Sync _ -> {
@@ -222,8 +228,7 @@ final class PostgresSession implements AutoCloseable {
             Reply.complete(out.buffer(), portal.statement.tag(count));
         } catch (WaitFree.WouldWait _) {
             out.buffer().writerIndex(before);
-            portal.close();
-            portal.ended = false;
+            portal.rewind();
             return false;
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             failUntilSync(e, portal.statement.sql());
@@ -264,7 +269,7 @@ final class PostgresSession implements AutoCloseable {
     private void writeReady() {
         skipping = false;
         idle = true;
-        engine.setRunning(0);
+        executions.suspend();
         completed.incrementAndGet();
         Settings settings = transaction.settings();
         if (settings != reported) {
@@ -272,7 +277,7 @@ final class PostgresSession implements AutoCloseable {
             reported = settings;
         }
         if (!inTransaction()) {
-            transaction.listeners().write(out);
+            writeNotifications();
         }
         Reply.ready(out.buffer(), transaction.status());
     }
@@ -280,9 +285,13 @@ final class PostgresSession implements AutoCloseable {
     /** Sends notifications to a client that is idle outside a transaction. Other clients get them with a later ReadyForQuery. */
     void sendNotifications() {
         if (idle && !inTransaction()) {
-            transaction.listeners().write(out);
+            writeNotifications();
             out.send();
         }
+    }
+
+    private void writeNotifications() {
+        transaction.listeners().drain((channel, payload) -> Reply.notification(out.buffer(), channel, payload));
     }
 
     private void ready() {
@@ -358,9 +367,9 @@ final class PostgresSession implements AutoCloseable {
         }
         portals.close("");
         boolean[] formats = statement.command() instanceof SessionCommand.Cursor(CursorStatement.Fetch fetch)
-                && portals.find(fetch.cursor()) instanceof Portal cursor && cursor.binary
+                && portals.find(fetch.cursor()) instanceof Portal cursor && cursor.isBinary()
                         ? PortalRunner.BINARY
-                        : PortalRunner.TEXT;
+                        : Portal.TEXT;
         try (Portal portal = new Portal(statement, List.of(), statement.columns(), formats)) {
             switch (runner.runSimple(portal, script.isEmpty())) {
                 case PortalRunner.Completed done -> completeSimple(done.tag());
@@ -503,7 +512,7 @@ final class PostgresSession implements AutoCloseable {
         if (columns.isEmpty()) {
             Reply.plain(out.buffer(), 'n');
         } else {
-            Reply.columns(out.buffer(), columns, portal == null ? PortalRunner.TEXT : portal.formats);
+            Reply.columns(out.buffer(), columns, portal == null ? Portal.TEXT : portal.formats);
         }
     }
 
@@ -547,21 +556,18 @@ final class PostgresSession implements AutoCloseable {
 
     /** Cancels the running statement. Returns false if none runs, or if it is still being planned. Callable from any thread. */
     boolean cancel() {
-        return engine.cancel();
+        return executions.cancel();
     }
 
     /** Makes the running statement and all later ones fail. Callable from any thread. */
     void cancelAll() {
-        sql.cancelAll();
+        session.cancelAll();
     }
 
     /** Rolls back the open transaction. */
     @Override
     public void close() {
         endCopy();
-        transaction.listeners().close();
-        portals.closeIf(_ -> true);
-        memory.close();
-        sql.close();
+        session.close();
     }
 }

@@ -8,11 +8,11 @@
  * database and for a client that reads slowly. Statements that may take long run on flows of long work.
  *
  * <p>
- * {@link io.nokv.sql.postgres.Transaction} is the state machine for the transaction status, savepoints, settings and the lifetime of portals.
- * Every statement reaches the engine through it.
+ * This package only translates messages. Each step goes to a {@link io.nokv.sql.session.Session}, which owns the transaction, the settings and the
+ * portals.
  *
  * <p>
- * A connection is one {@code SqlSession}. The database that a client names is the mount. Limits on sessions and on memory are
+ * The database that a client names is the mount. Limits on sessions and on memory are
  * those of the Avatica endpoint, so that both protocols share them.
  */
 package io.nokv.sql.postgres;

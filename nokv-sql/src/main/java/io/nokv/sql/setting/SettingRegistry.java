@@ -19,6 +19,9 @@ public final class SettingRegistry {
     /** The setting that pins a session to a snapshot label, a time or a version. */
     public static final String SNAPSHOT = "nokv.snapshot";
 
+    /** The setting that makes a requested READ COMMITTED read a new version in each statement. */
+    public static final String READ_COMMITTED = "nokv.read_committed";
+
     private static final Setting.Rule TEXT = (_, text, _) -> text;
     private static final Setting.Rule BOOLEAN = (name, text, _) -> SettingRules.onOrOff(name, text);
     private static final Setting.Rule TIMEOUT = (name, text, _) -> SettingRules.timeout(name, text);
@@ -54,12 +57,13 @@ public final class SettingRegistry {
             of("idle_session_timeout", "0", TIMEOUT),
 
             // Transactions. Only SERIALIZABLE defers.
-            of(Settings.ISOLATION, "repeatable read", ISOLATION),
+            of(Settings.ISOLATION, Settings.REPEATABLE_READ, ISOLATION),
             of(Settings.READ_ONLY, "off", BOOLEAN),
             of(Settings.DEFERRABLE, "off", BOOLEAN),
-            of("default_transaction_isolation", "repeatable read", ISOLATION),
+            of(Settings.DEFAULT_ISOLATION, Settings.REPEATABLE_READ, ISOLATION),
             of("default_transaction_read_only", "off", BOOLEAN).asReported(),
             of("default_transaction_deferrable", "off", BOOLEAN),
+            of(READ_COMMITTED, "off", BOOLEAN),
 
             // Execution
             of("max_parallel_workers_per_gather", "1", integer(0, 1_024)),

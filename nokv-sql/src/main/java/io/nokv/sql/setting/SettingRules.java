@@ -198,7 +198,7 @@ public final class SettingRules {
         return millis == 0 ? "0" : (millis / unit.getValue()) + unit.getKey();
     }
 
-    public static SqlFailure unsupported(String name, String text, String supported) {
+    static SqlFailure unsupported(String name, String text, String supported) {
         return new SqlFailure("0A000", "NOT_SUPPORTED", name + " cannot be set to \"" + text + "\"; use " + supported,
                 null);
     }

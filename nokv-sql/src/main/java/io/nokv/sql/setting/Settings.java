@@ -18,11 +18,16 @@ public final class Settings {
     public static final String READ_ONLY = "transaction_read_only";
     public static final String DEFERRABLE = "transaction_deferrable";
     public static final String ISOLATION = "transaction_isolation";
+    public static final String DEFAULT_ISOLATION = "default_transaction_isolation";
+    public static final String REPEATABLE_READ = "repeatable read";
 
-    /** Has no dialect until one is chosen, because choosing {@code nokv} changes the meaning of LIKE. */
+    private static final List<String> OMITTED_UNTIL_SET = List.of(Dialect.SETTING, ISOLATION, DEFAULT_ISOLATION);
+
+    /**
+     * Omits the dialect and the isolation levels until they are set. Choosing {@code nokv} changes the meaning of LIKE, and a transaction that requests
+     * REPEATABLE READ is stricter than one that requests nothing.
+     */
     private final Map<String, String> values;
-    /** The level that the client requested. Every transaction runs at REPEATABLE READ, and SHOW says so. */
-    private final String isolation;
     private final ZoneId zone;
     private final boolean readOnly;
     private final long timeoutMillis;
@@ -30,9 +35,8 @@ public final class Settings {
     private final long idleInTransactionMillis;
     private final long idleSessionMillis;
 
-    private Settings(Map<String, String> values, String isolation, ZoneId zone) {
+    private Settings(Map<String, String> values, ZoneId zone) {
         this.values = Collections.unmodifiableMap(values);
-        this.isolation = isolation;
         this.zone = zone;
         readOnly = get(READ_ONLY).equals("on");
         timeoutMillis = SettingRules.millis("statement_timeout", get("statement_timeout"));
@@ -42,14 +46,14 @@ public final class Settings {
         idleSessionMillis = SettingRules.millis("idle_session_timeout", get("idle_session_timeout"));
     }
 
-    /** Returns the settings of a session before the startup message is applied. */
-    public static Settings defaults(String user, long timeoutMillis) {
+    /** Returns the settings of a session before the values of the server and the client are applied. */
+    public static Settings defaults(String user, ZoneId zone) {
         Map<String, String> values = new TreeMap<>();
         SettingRegistry.all().forEach(setting -> values.put(setting.key(), setting.initial()));
-        values.remove(Dialect.SETTING);
+        OMITTED_UNTIL_SET.forEach(values::remove);
         values.put("session_authorization", user);
-        values.put("statement_timeout", SettingRules.duration(timeoutMillis));
-        return new Settings(values, "repeatable read", TimeZones.parse("UTC").id());
+        values.put("timezone", zone.getId().equals("Z") ? "UTC" : zone.getId());
+        return new Settings(values, zone);
     }
 
     /**
@@ -76,9 +80,22 @@ public final class Settings {
         String text = SettingRules.join(name, written);
         if (name.equals("timezone")) {
             TimeZones.Zone parsed = TimeZones.parse(text);
-            return new Settings(copyWith(name, parsed.name()), isolation, parsed.id());
+            return new Settings(copyWith(name, parsed.name()), parsed.id());
         }
         return put(name, ruleOf(name).canonical(name, text, get(name)));
+    }
+
+    /** Returns a copy with the values that a session starts with. Fails as {@link #with} does, and for the read-only mode of one transaction. */
+    public Settings withAll(Map<String, String> startup) {
+        Settings settings = this;
+        for (Map.Entry<String, String> entry : startup.entrySet()) {
+            String name = key(entry.getKey());
+            settings = settings.with(name, SettingRules.split(name, entry.getValue()));
+            if (settings.readOnly) {
+                throw SettingRules.unsupported(name, entry.getValue(), "default_transaction_read_only");
+            }
+        }
+        return settings;
     }
 
     /** Returns a copy with the value that {@code initial} has. Fails with 55P02 for a read-only setting. */
@@ -98,8 +115,8 @@ public final class Settings {
     /** Returns a copy with the value that {@code other} has for the setting. */
     public Settings withValueOf(String name, Settings other) {
         return name.equals("timezone")
-                ? new Settings(copyWith(name, other.get(name)), isolation, other.zone)
-                : put(name, name.equals(ISOLATION) ? other.isolation : other.values.get(name));
+                ? new Settings(copyWith(name, other.get(name)), other.zone)
+                : put(name, other.values.get(name));
     }
 
     public Settings withModesOf(Settings other) {
@@ -110,7 +127,7 @@ public final class Settings {
     public Settings withDefaultModes() {
         return put(READ_ONLY, isStandby() ? "on" : get("default_transaction_read_only"))
                 .put(DEFERRABLE, get("default_transaction_deferrable"))
-                .put(ISOLATION, get("default_transaction_isolation"));
+                .put(ISOLATION, values.get(DEFAULT_ISOLATION));
     }
 
     /** Returns the settings for a server that only reads. Clients use them to look for another server. */
@@ -119,10 +136,7 @@ public final class Settings {
     }
 
     private Settings put(String name, String value) {
-        if (name.equals(ISOLATION)) {
-            return value.equals(isolation) ? this : new Settings(new TreeMap<>(values), value, zone);
-        }
-        return Objects.equals(value, values.get(name)) ? this : new Settings(copyWith(name, value), isolation, zone);
+        return Objects.equals(value, values.get(name)) ? this : new Settings(copyWith(name, value), zone);
     }
 
     private Map<String, String> copyWith(String name, String value) {
@@ -147,12 +161,7 @@ public final class Settings {
     }
 
     public String get(String name) {
-        return name.equals(Dialect.SETTING) ? Dialect.of(values, true).label() : values.get(name);
-    }
-
-    /** Returns the values as SHOW ALL lists them. */
-    public Map<String, String> all() {
-        return copyWith(Dialect.SETTING, get(Dialect.SETTING));
+        return values.containsKey(name) ? values.get(name) : SettingRegistry.get(name).initial();
     }
 
     /** Returns the values for the engine, which applies its own default if no dialect was chosen. */
@@ -164,8 +173,14 @@ public final class Settings {
         return zone;
     }
 
-    public String requestedIsolation() {
-        return isolation;
+    /** Returns whether the client has named the level of the current transaction, and it is REPEATABLE READ. */
+    public boolean requestsRepeatableRead() {
+        return REPEATABLE_READ.equals(values.get(ISOLATION));
+    }
+
+    /** Returns whether the current transaction has requested a weaker level, and the session honours such requests. */
+    public boolean grantsReadCommitted() {
+        return !get(ISOLATION).equals(REPEATABLE_READ) && get(SettingRegistry.READ_COMMITTED).equals("on");
     }
 
     /** Returns whether the current transaction is read-only. */

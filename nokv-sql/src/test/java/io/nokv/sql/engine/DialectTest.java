@@ -7,11 +7,8 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.expr.DataTypes;
-import io.nokv.sql.type.Dialect;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -29,7 +26,7 @@ final class DialectTest {
     static void open() {
         sql = SqlUnderTest.open(TestStore.REFERENCE);
         postgres = sql.openSession();
-        postgres.setSettings(Map.of(Dialect.SETTING, "postgresql"));
+        sql.update(postgres, "SET nokv.dialect = postgresql");
         sql.update(
                 """
                         INSERT INTO entries (parent, name, size, uid, mtime) VALUES (INODE_OF('/'), 'a', 1, 1, '2026-04-03 00:00:00'),
@@ -163,8 +160,8 @@ final class DialectTest {
     @Test
     void aLocalTimestampIsWrittenInTheSessionsZone() {
         try (SqlSession tokyo = sql.openSession()) {
-            tokyo.setSettings(Map.of(Dialect.SETTING, "postgresql"));
-            tokyo.setZone(ZoneId.of("Asia/Tokyo"));
+            sql.update(tokyo, "SET nokv.dialect = postgresql");
+            sql.update(tokyo, "SET TIME ZONE 'Asia/Tokyo'");
             sql.update(tokyo, "UPDATE entries SET atime = TIMESTAMP '2026-01-01 09:00:00' WHERE name = 'a'");
         }
         assertEquals("TIMESTAMP 2026-01-01 00:00:00+00", run(postgres, "atime FROM entries WHERE name = 'a'"));

@@ -57,9 +57,9 @@ final class LargeStatementsTest {
     void aFailedStatementOrASavepointUndoesOnlyItsOwnRows() {
         sql.update("BEGIN");
         sql.update(INSERT);
-        int savepoint = sql.session.savepoint();
+        sql.update("SAVEPOINT s");
         assertEquals(FILES, sql.update("DELETE FROM entries WHERE type = 'FILE'"));
-        sql.session.rollbackTo(savepoint);
+        sql.update("ROLLBACK TO s");
         assertEquals("22023", sql.state(
                 "UPDATE entries SET size = CASE WHEN name LIKE '%n2799' THEN -1 ELSE 0 END WHERE type = 'FILE'"));
         assertEquals(FILES, sql.update("UPDATE entries SET size = size + 1 WHERE type = 'FILE'"));

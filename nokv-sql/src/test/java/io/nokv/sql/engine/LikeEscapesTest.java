@@ -9,7 +9,6 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +27,6 @@ final class LikeEscapesTest {
         sql = SqlUnderTest.open(TestStore.KV);
         postgres = sql.engine
                 .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", null, ZoneOffset.UTC, true));
-        postgres.setSettings(Map.of());
         NAMES.forEach(name -> sql.update("INSERT INTO files (path, type, size) VALUES (?, 'FILE', 1)",
                 "/s/" + name + "/" + name));
         sql.update("INSERT INTO files (path, type) SELECT '/other/' || i, 'FIFO' FROM generate_series(1, 300) i");

@@ -8,7 +8,6 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.testing.Await;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,14 +48,14 @@ final class NamedSnapshotsTest {
         sql.update("INSERT INTO files (path) VALUES ('/old')");
         sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'v1')");
         sql.update("INSERT INTO files (path) VALUES ('/new')");
-        sql.session.setSettings(Map.of(SnapshotPin.SETTING, "v1"));
+        sql.update("SET nokv.snapshot = 'v1'");
         assertEquals(List.of("/old"), sql.lines("SELECT path FROM files"));
         assertEquals("25006", sql.state("DELETE FROM files"));
         sql.update("BEGIN");
         assertEquals(1, sql.update("CREATE TEMP TABLE t AS SELECT name FROM entries"));
         assertEquals("25006", sql.state("DELETE FROM files"));
         sql.update("COMMIT");
-        sql.session.setSettings(Map.of());
+        sql.update("RESET nokv.snapshot");
         assertEquals(List.of("/new", "/old"), sql.lines("SELECT path FROM files ORDER BY 1"));
     }
 

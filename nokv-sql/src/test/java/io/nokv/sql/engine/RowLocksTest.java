@@ -97,7 +97,7 @@ final class RowLocksTest {
         assertEquals("3", run(b, QUEUE + " LIMIT 1 OFFSET 1 FOR UPDATE SKIP LOCKED"));
         assertEquals("4", run(other, FREE));
         assertEquals("1 4", run(a, FREE));
-        assertTrue(a.holdsRowLocks());
+        assertTrue(a.holdsLocks());
         a.rollback();
         b.close();
         assertEquals("1 2 3 4", run(other, FREE));
@@ -232,10 +232,10 @@ final class RowLocksTest {
         run(a, file(1, "FOR UPDATE"));
         run(b, file(4, "FOR UPDATE"));
         assertEquals("55P03", run(a, QUEUE + " FOR UPDATE NOWAIT"));
-        int savepoint = a.savepoint();
+        run(a, "SAVEPOINT s");
         run(a, file(2, "FOR UPDATE"));
         assertEquals("3", run(other, FREE));
-        a.rollbackTo(savepoint);
+        run(a, "ROLLBACK TO s");
         assertEquals("2 3", run(other, FREE));
     }
 

@@ -155,12 +155,12 @@ final class SelectedRowsTest {
     @Test
     void aPathIsCheckedAfterTheTransactionHasAdvancedButNotAfterARollback() {
         run(b, "BEGIN");
-        int savepoint = b.savepoint();
+        run(b, "SAVEPOINT s");
         assertEquals("changed 1", run(b, DELETE));
         run(a, MOVE);
         String lock = "SELECT name FROM files WHERE path = '/other/g' FOR UPDATE";
         assertEquals("40001", run(b, lock));
-        b.rollbackTo(savepoint);
+        run(b, "ROLLBACK TO s");
         assertEquals("g", run(b, lock));
         assertEquals("changed 1", run(b, "DELETE FROM files WHERE path = '/other/g'"));
         assertEquals("changed 0", run(b, "COMMIT"));

@@ -60,11 +60,14 @@ final class TemporaryFilesTest {
                 List<Map.Entry<Integer, TreeMap<Long, Long>>> savepoints = new ArrayList<>();
                 for (int step = 0; step < 600; step++) {
                     switch (random.nextInt(12)) {
-                        case 0 -> savepoints.add(Map.entry(session.savepoint(), new TreeMap<>(rows)));
+                        case 0 -> {
+                            sql.update(session, "SAVEPOINT s" + savepoints.size());
+                            savepoints.add(Map.entry(savepoints.size(), new TreeMap<>(rows)));
+                        }
                         case 1 -> {
                             if (!savepoints.isEmpty()) {
                                 savepoints.subList(random.nextInt(savepoints.size()) + 1, savepoints.size()).clear();
-                                session.rollbackTo(savepoints.getLast().getKey());
+                                sql.update(session, "ROLLBACK TO s" + savepoints.getLast().getKey());
                                 rows = new TreeMap<>(savepoints.getLast().getValue());
                             }
                         }

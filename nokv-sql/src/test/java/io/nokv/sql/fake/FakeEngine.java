@@ -1,10 +1,15 @@
 package io.nokv.sql.fake;
 
+import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.port.Clock;
+import io.nokv.base.system.SystemClock;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.session.Session;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,11 +68,26 @@ public final class FakeEngine implements SqlEngine {
 
     @Override
     public SqlSession open(SessionOptions options) {
+        return Session.open(this, options);
+    }
+
+    @Override
+    public Clock clock() {
+        return new SystemClock();
+    }
+
+    @Override
+    public ServerMemory serverMemory() {
+        return ServerMemory.unlimited();
+    }
+
+    @Override
+    public SqlExecutor openExecutor(SessionOptions options) {
         if (options.mount().equals("nowhere")) {
             throw new SqlFailure("3F000", "MOUNT_NOT_FOUND", "mount 'nowhere' does not exist", null);
         }
         openSessions.incrementAndGet();
-        return new FakeSession(this, options);
+        return new FakeSession(this);
     }
 
     @Override

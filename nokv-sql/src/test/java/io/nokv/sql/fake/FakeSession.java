@@ -1,37 +1,35 @@
 package io.nokv.sql.fake;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
-import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
-import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.expr.ParameterValues;
 import java.math.BigDecimal;
-import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 
 /** A session with snapshot transactions over the engine's map. */
-final class FakeSession implements SqlSession {
+final class FakeSession implements SqlExecutor {
     private final FakeEngine engine;
-    private SqlEngine.SessionOptions options;
+    private SessionState state;
     private final ConcurrentHashMap<Long, FakeResult> running = new ConcurrentHashMap<>();
     private boolean autoCommit = true;
-    private boolean readOnly;
     private TreeMap<String, Long> mine;
     private long base;
     private boolean dirty;
 
-    FakeSession(FakeEngine engine, SqlEngine.SessionOptions options) {
+    FakeSession(FakeEngine engine) {
         this.engine = engine;
-        this.options = options;
     }
 
     @Override
@@ -45,13 +43,39 @@ final class FakeSession implements SqlSession {
     }
 
     @Override
-    public void setZone(ZoneId zone) {
-        options = new SqlEngine.SessionOptions(options.mount(), options.user(), options.principal(), zone);
+    public void attach(SessionState ofSession) {
+        state = ofSession;
     }
 
     @Override
-    public void setSettings(Map<String, String> settings) {
-        // No statement of the fake reads a setting.
+    public void attach(Backend backend) {}
+
+    @Override
+    public void checkSyntax(String sql) {
+        prepare(sql, List.of());
+    }
+
+    @Override
+    public void discardTemporary() {}
+
+    @Override
+    public boolean holdsRowLocks() {
+        return false;
+    }
+
+    @Override
+    public boolean isReplica() {
+        return false;
+    }
+
+    @Override
+    public boolean isAdministrator() {
+        return false;
+    }
+
+    @Override
+    public Notifications listen(String directory) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -64,16 +88,9 @@ final class FakeSession implements SqlSession {
     public SqlResult execute(PreparedSql statement, List<Object> values, long statementId, long maxRows,
             long timeoutMillis) {
         Statements.Prepared p = (Statements.Prepared) statement;
-        List<Object> parameters = Arrays.asList(ParameterValues.bind(values, p.parameters(), options.zone()));
+        List<Object> parameters = Arrays.asList(ParameterValues.bind(values, p.parameters(), state.zone()));
         return switch (p.kind()) {
-            case CONTROL -> {
-                switch (p.verb()) {
-                    case "commit" -> commit();
-                    case "rollback" -> rollback();
-                    default -> autoCommit = false;
-                }
-                yield FakeResult.count(engine, 0);
-            }
+            case CONTROL, COMMAND -> throw new IllegalArgumentException(p.sql());
             case CHANGE -> {
                 long count = change(p, parameters);
                 yield p.columns().isEmpty()
@@ -103,7 +120,7 @@ final class FakeSession implements SqlSession {
     }
 
     private long change(Statements.Prepared p, List<Object> parameters) {
-        if (readOnly) {
+        if (state.readOnly()) {
             throw new SqlFailure("25006", "READ_ONLY", "the connection is read-only", null);
         }
         TreeMap<String, Long> view = view();
@@ -194,11 +211,6 @@ final class FakeSession implements SqlSession {
     }
 
     @Override
-    public boolean supportsWaitFreeQueries() {
-        return true;
-    }
-
-    @Override
     public boolean cancel(long statementId) {
         FakeResult result = running.get(statementId);
         return result != null && result.cancel();
@@ -210,37 +222,12 @@ final class FakeSession implements SqlSession {
     }
 
     @Override
-    public boolean autoCommit() {
-        return autoCommit;
-    }
-
-    @Override
-    public void setAutoCommit(boolean on) {
-        if (on && !autoCommit) {
-            finish();
-        }
-        autoCommit = on;
-    }
-
-    @Override
-    public boolean readOnly() {
-        return readOnly;
-    }
-
-    @Override
-    public void setReadOnly(boolean on) {
-        readOnly = on;
+    public void begin() {
+        autoCommit = false;
     }
 
     @Override
     public void commit() {
-        if (autoCommit) {
-            throw new SqlFailure("25000", "NO_TRANSACTION", "commit in autocommit mode", null);
-        }
-        finish();
-    }
-
-    private void finish() {
         try {
             if (dirty) {
                 synchronized (engine) {
@@ -261,16 +248,17 @@ final class FakeSession implements SqlSession {
     public void rollback() {
         mine = null;
         dirty = false;
+        autoCommit = true;
     }
 
     @Override
-    public boolean inTransaction() {
+    public boolean hasVersion() {
         return mine != null;
     }
 
     @Override
-    public String mount() {
-        return options.mount();
+    public SqlCatalog builtInCatalog() {
+        return catalog();
     }
 
     @Override

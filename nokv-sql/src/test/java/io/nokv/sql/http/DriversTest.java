@@ -306,7 +306,7 @@ public class DriversTest {
         try (Connection c = fixture.connect(way)) {
             c.rollback();
             Exception e = assertThrows(Exception.class, c::commit);
-            assertTrue(e.toString().contains("NO_TRANSACTION"), e.toString());
+            assertTrue(e.toString().contains("cannot commit in autocommit mode"), e.toString());
         }
     }
 

@@ -488,7 +488,7 @@ class OurDriverTest {
             assertThrows(SQLFeatureNotSupportedException.class,
                     () -> c.prepareStatement("DELETE FROM kv", new int[]{1}));
             assertEquals(1, c.prepareStatement("DELETE FROM kv", Statement.NO_GENERATED_KEYS).executeUpdate());
-            assertThrows(SQLFeatureNotSupportedException.class, c::setSavepoint);
+            assertThrows(SQLFeatureNotSupportedException.class, c::createBlob);
             s.addBatch("INSERT INTO kv VALUES ('a', 1)");
             s.addBatch("SELECT * FROM kv");
             BatchUpdateException batch = assertThrows(BatchUpdateException.class, s::executeBatch);

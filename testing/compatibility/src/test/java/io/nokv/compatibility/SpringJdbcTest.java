@@ -33,7 +33,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.GeneratedKeyHolder;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.KeyHolder;
-import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -124,11 +123,18 @@ class SpringJdbcTest {
     }
 
     @Test
-    void aSavepointIsRefusedByName() {
+    void aNestedTransactionRollsBackToItsSavepoint() {
         TransactionTemplate nested = new TransactionTemplate(new JdbcTransactionManager(pool));
         nested.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
-        assertThrows(NestedTransactionNotSupportedException.class, () -> transaction
-                .executeWithoutResult(_ -> nested.executeWithoutResult(_ -> jdbc.queryForMap(SIZE, "a"))));
+        transaction.executeWithoutResult(_ -> {
+            jdbc.update(INSERT, "new1", 1);
+            nested.executeWithoutResult(status -> {
+                jdbc.update(INSERT, "new2", 2);
+                status.setRollbackOnly();
+            });
+        });
+        assertEquals(List.of("new1"),
+                jdbc.queryForList("SELECT name FROM entries WHERE name LIKE 'new%'", String.class));
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.exec.Replay;
-import io.nokv.fsmeta.record.Inodes;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.server.cli.CapturedRun;
@@ -39,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -261,7 +259,6 @@ class RegionScansTest {
         try (SqlSession jdbc = open(cluster.gateway().sql(), MOUNT);
                 SqlSession postgres = cluster.gateway().sql()
                         .open(new SqlEngine.SessionOptions(MOUNT, "tester", null, ZoneOffset.UTC, true))) {
-            postgres.setSettings(Map.of());
             assertEquals(List.of("[0][Long]"), run(jdbc, sql, "f3é\\_"));
             assertEquals(run(jdbc, sql, "f3é_"), run(postgres, sql, "f3é\\_"));
             assertTrue(measured(run(postgres, "EXPLAIN ANALYZE " + sql, "f3é\\_"), "fragments") >= 4);

@@ -102,9 +102,9 @@ class SmallBudgetTest {
         for (int i = 0; i < open.size(); i++) {
             run(open.get(i), "BEGIN");
             insert(open.get(i), "/open/" + i, 1_000);
-            int savepoint = open.get(i).savepoint();
+            open.get(i).execute(open.get(i).prepare("SAVEPOINT s"), List.of(), 1, 0, 0).close();
             insert(open.get(i), "/open/" + i + "/undone", 500);
-            open.get(i).rollbackTo(savepoint);
+            open.get(i).execute(open.get(i).prepare("ROLLBACK TO s"), List.of(), 1, 0, 0).close();
         }
         assertTrue(MEMORY.transactions().usedBytes() > 0);
         open.subList(1, open.size()).forEach(session -> run(session, "COMMIT"));

@@ -48,7 +48,7 @@ final class Client implements AutoCloseable {
         });
     }
 
-    void start(Function<SqlSession, String> call) {
+    private void start(Function<SqlSession, String> call) {
         running = CompletableFuture.supplyAsync(() -> {
             try {
                 return call.apply(session);

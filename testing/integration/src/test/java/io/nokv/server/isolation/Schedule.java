@@ -33,7 +33,6 @@ final class Schedule {
         /** Null until the first statement of the transaction. */
         Transaction txn;
         Transaction atSavepoint;
-        String savepoint;
 
         Session(String name, Client client) {
             this.name = name;
@@ -126,21 +125,17 @@ final class Schedule {
 
     /** Sets a savepoint, or rolls back to the one that is set. */
     private void savepoint(Session session) {
-        session.txn = transactionOf(session);
-        if (session.savepoint == null) {
-            log.add(session.name + ": SAVEPOINT");
-            session.client.start(on -> "" + on.savepoint());
-            session.savepoint = session.client.result();
+        if (session.atSavepoint == null) {
+            // The model fixes the transaction's version here, and SAVEPOINT alone does not.
+            if (session.txn == null) {
+                read(session);
+            }
+            control(session, "SAVEPOINT s");
             session.atSavepoint = session.txn.copy();
-            return;
+        } else {
+            control(session, "ROLLBACK TO SAVEPOINT s");
+            session.txn = session.txn.withChangesOf(session.atSavepoint);
         }
-        log.add(session.name + ": ROLLBACK TO SAVEPOINT");
-        session.client.start(on -> {
-            on.rollbackTo(Integer.parseInt(session.savepoint));
-            return DONE;
-        });
-        expect(session, DONE, false);
-        session.txn = session.txn.withChangesOf(session.atSavepoint);
     }
 
     private void commit(Session session) {
@@ -168,7 +163,7 @@ final class Schedule {
         session.keepsSnapshot = false;
         session.hadLockingClause = false;
         session.txn = null;
-        session.savepoint = null;
+        session.atSavepoint = null;
         if (waiter != null && waiter.holder.equals(session)) {
             Waiter released = waiter;
             waiter = null;

@@ -102,6 +102,8 @@ class CapabilitiesTest {
             Map<String, Boolean> found = new TreeMap<>();
             for (Map.Entry<String, String> entry : STATEMENTS.entrySet()) {
                 told.put(entry.getKey(), (Boolean) ask(c.getMetaData(), entry.getKey()));
+                // SAVEPOINT needs a transaction.
+                c.setAutoCommit(!entry.getKey().equals("supportsSavepoints"));
                 found.put(entry.getKey(), works(s, entry.getValue()));
             }
             assertEquals(lines(found), lines(told));

@@ -1,10 +1,10 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The factory for a session's {@link Statement}s. It parses and plans, but executes nothing. */
-record Preparer(SqlSession sql, Transaction transaction, Portals portals, PreparedStatements statements) {
-    static final int[] NO_TYPES = {};
+public record Preparer(SqlExecutor executor, Transaction transaction, Portals portals, PreparedStatements statements) {
+    public static final int[] NO_TYPES = {};
     private static final Set<String> DEFERRED = Stream
             .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,
                     SqlState.UNDEFINED_PARAMETER,
@@ -31,7 +31,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
             .map(SqlState::code).collect(Collectors.toUnmodifiableSet());
 
     /** Prepares the text of a Parse message, which has at most one statement. */
-    Statement prepareMessage(String text, int[] declared) {
+    public Statement prepareMessage(String text, int[] declared) {
         List<String> parts = SqlLexer.split(text);
         if (parts.size() > 1) {
             throw SqlState.SYNTAX_ERROR.failure("cannot insert multiple commands into a prepared statement");
@@ -46,7 +46,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
      *
      * @param declared the OIDs of the parameters that the client declared
      */
-    Statement prepare(String text, int[] declared) {
+    public Statement prepare(String text, int[] declared) {
         SessionCommand command;
         try {
             command = StatementParser.sessionCommand(text);
@@ -82,7 +82,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
     }
 
     /** Checks the syntax of a statement without preparing it. An unsupported statement fails only when its turn comes. */
-    void checkSyntax(String text) {
+    public void checkSyntax(String text) {
         try {
             SessionCommand command = StatementParser.sessionCommand(text);
             String query = switch (command) {
@@ -91,7 +91,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
                 default -> queryOf(command);
             };
             if (query != null) {
-                sql.checkSyntax(query);
+                executor.checkSyntax(query);
             }
         } catch (SqlFailure e) {
             if (!isDeferred(e)) {
@@ -114,14 +114,9 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
         };
     }
 
-    /** Prepares the INSERT that COPY FROM runs for each row. */
-    Statement insertOf(CopyStatement copy) {
-        return plan(CopyIn.insert(copy, sql.catalog()), "INSERT", NO_TYPES);
-    }
-
     private Statement plan(String text, String verb, int[] declared) {
-        transaction.applySettings();
-        PreparedSql prepared = sql.prepare(text, Arrays.stream(declared).mapToObj(Preparer::declaredType).toList());
+        PreparedSql prepared = executor.prepare(text,
+                Arrays.stream(declared).mapToObj(Preparer::declaredType).toList());
         int[] types = types(prepared.describedParameters(), declared);
         if (verb.equals("WITH") && prepared.kind() == PreparedSql.Kind.CHANGE) {
             return new Statement(text, StatementParser.verb(text), null, prepared, prepared.columns(), types, null);
@@ -153,7 +148,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
     }
 
     /** Returns the columns of a statement at this moment. Those of FETCH depend on the cursor that is open. */
-    List<Column> columns(Statement statement) {
+    public List<Column> columns(Statement statement) {
         return statement.command() instanceof SessionCommand.Cursor
                 ? columns(statement.command())
                 : statement.columns();

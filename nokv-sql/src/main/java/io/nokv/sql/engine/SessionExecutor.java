@@ -7,10 +7,11 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlResult;
-import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.change.IndexChanges;
 import io.nokv.sql.change.UserChanges;
@@ -20,7 +21,6 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.parse.Change;
-import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.UserStatement;
@@ -28,19 +28,16 @@ import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
-import io.nokv.sql.type.Dialect;
-import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * A session. In a transaction, reads before the first change go to a view of their own at the transaction's version, so
+ * The executor of a session. In a transaction, reads before the first change go to a view of their own at the transaction's version, so
  * their results outlive it; reads after a change go through the transaction, and what is left of them is read into memory
  * before the next change or the end.
  */
-final class Session implements SqlSession {
+final class SessionExecutor implements SqlExecutor {
     private final NokvSqlEngine engine;
     private final LocalNamespace namespace;
     private final SessionContext context;
@@ -56,7 +53,8 @@ final class Session implements SqlSession {
      * @param namespace as the session may see it
      * @param administers whether it is one of an administrator at present
      */
-    Session(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace, BooleanSupplier administers) {
+    SessionExecutor(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
+            BooleanSupplier administers) {
         this.engine = engine;
         this.namespace = namespace;
         this.context = new SessionContext(engine, options, namespace, administers);
@@ -64,8 +62,18 @@ final class Session implements SqlSession {
         this.transaction = context.transaction;
         this.changes = new SessionChanges(context);
         this.views = new StoredViewDefinitions(namespace, options.mount());
-        this.plans = new SessionPlans(engine, context.temporary, views::find, active::isEnding);
+        this.plans = new SessionPlans(engine, context.temporary, views::find, context::dialect, active::isEnding);
         this.tempCommands = new TempCommands(context.temporary, plans);
+    }
+
+    @Override
+    public void attach(SessionState state) {
+        context.attach(state);
+    }
+
+    @Override
+    public void attach(Backend backend) {
+        context.attach(backend);
     }
 
     @Override
@@ -112,11 +120,7 @@ final class Session implements SqlSession {
     private SqlResult run(Prepared prepared, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
         PlannedStatement plan = prepared.plan();
-        if (plan.control() != null) {
-            control(plan.control());
-            return new UpdateResult(0);
-        }
-        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.options().zone(),
+        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.state().zone(),
                 engine.serverMemory().rows());
         if (plan.returning() != null && plan.change().table() != null) {
             bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());
@@ -162,7 +166,7 @@ final class Session implements SqlSession {
                 return new UpdateResult(0);
             }
             PlannedStatement query = plans.current(prepared.query()).plan();
-            Run run = new Run(query, ParameterValues.bind(parameters, query.parameters(), context.options().zone()),
+            Run run = new Run(query, ParameterValues.bind(parameters, query.parameters(), context.state().zone()),
                     statementId,
                     0,
                     timeoutMillis);
@@ -210,25 +214,6 @@ final class Session implements SqlSession {
 
     // ---- transactions -----------------------------------------------------------------------------------------
 
-    private void control(ControlStatement statement) {
-        switch (statement) {
-            case BEGIN, BEGIN_READ_ONLY, BEGIN_REPEATABLE_READ -> transaction.beginBlock(statement);
-            case COMMIT -> {
-                if (!transaction.inBlock()) {
-                    throw SqlState.NO_ACTIVE_TRANSACTION.failure("no transaction is in progress");
-                }
-                transaction.end(true);
-            }
-            case ROLLBACK -> transaction.end(false);
-            case DISCARD_TEMP -> changes.changeTemporary(() -> TempSchema.EMPTY);
-        }
-    }
-
-    @Override
-    public boolean supportsWaitFreeQueries() {
-        return true;
-    }
-
     @Override
     public boolean cancel(long statementId) {
         return active.cancel(statementId);
@@ -240,31 +225,12 @@ final class Session implements SqlSession {
     }
 
     @Override
-    public boolean autoCommit() {
-        return transaction.autoCommit();
-    }
-
-    @Override
-    public void setAutoCommit(boolean on) {
-        translated(() -> transaction.setAutoCommit(on));
-    }
-
-    @Override
-    public boolean readOnly() {
-        return transaction.readOnlyMode();
-    }
-
-    @Override
-    public void setReadOnly(boolean on) {
-        translated(() -> transaction.setReadOnlyMode(on));
+    public void begin() {
+        transaction.beginBlock();
     }
 
     @Override
     public void commit() {
-        requireOpen();
-        if (!transaction.inBlock()) {
-            throw SqlState.INVALID_TRANSACTION_STATE.failure("cannot commit in autocommit mode");
-        }
         translated(() -> transaction.end(true));
     }
 
@@ -274,19 +240,8 @@ final class Session implements SqlSession {
     }
 
     @Override
-    public void setZone(ZoneId zone) {
-        context.setZone(zone);
-    }
-
-    @Override
-    public void setSettings(Map<String, String> settings) {
-        plans.setDialect(Dialect.of(settings, context.isOfPostgres()));
-        context.setSettings(settings);
-    }
-
-    @Override
-    public void attach(Backend backend) {
-        context.attach(backend);
+    public void discardTemporary() {
+        translated(() -> changes.changeTemporary(() -> TempSchema.EMPTY));
     }
 
     @Override
@@ -314,8 +269,13 @@ final class Session implements SqlSession {
     }
 
     @Override
-    public boolean inTransaction() {
-        return transaction.isInProgress();
+    public boolean hasVersion() {
+        return transaction.ifBegun() != null;
+    }
+
+    @Override
+    public boolean isReplica() {
+        return namespace.isReadOnly();
     }
 
     @Override
@@ -328,8 +288,7 @@ final class Session implements SqlSession {
         return context.administers.getAsBoolean();
     }
 
-    @Override
-    public String mount() {
+    private String mount() {
         return context.options().mount();
     }
 

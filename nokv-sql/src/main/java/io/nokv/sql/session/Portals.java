@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.SessionMemory;
@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The open portals and cursors of a session by name. {@link Transaction} decides when they end. */
-final class Portals {
+public final class Portals {
     private static final int MAX_PORTALS = 128;
 
     private final Map<String, Portal> open = new HashMap<>();
@@ -21,8 +21,7 @@ final class Portals {
         this.memory = memory;
     }
 
-    @Nullable
-    Portal find(String name) {
+    public @Nullable Portal find(String name) {
         return open.get(name);
     }
 
@@ -31,7 +30,7 @@ final class Portals {
      *
      * @param what the client's term, "portal" or "cursor"
      */
-    Portal get(String name, String what) {
+    public Portal get(String name, String what) {
         Portal portal = open.get(name);
         if (portal == null) {
             throw new SqlFailure("34000", "UNKNOWN_PORTAL", what + " \"" + name + "\" does not exist", null);
@@ -63,7 +62,7 @@ final class Portals {
         return open.values();
     }
 
-    void close(String name) {
+    public void close(String name) {
         Portal portal = open.remove(name);
         if (portal != null) {
             release(portal);
@@ -81,7 +80,7 @@ final class Portals {
     }
 
     /** Returns whether a result has not been read to its end. */
-    boolean hasOpenResult() {
+    public boolean hasOpenResult() {
         for (Portal portal : open.values()) {
             if (portal.result != null) {
                 return true;

@@ -1,9 +1,9 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.Notifications;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import java.util.HashMap;
@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The channels on which a client listens. One flow for each channel moves its notifications into a short queue, and waits while that is full, so a slow
  * client falls behind in the watch and costs no memory. The methods are for the thread that serves the client.
  */
-final class Listeners {
+public final class Listeners {
     private static final int MAX_CHANNELS = 64;
     private static final int MAX_QUEUED = 256;
     /** How long a channel's flow waits before it checks whether it should end. */
@@ -30,8 +31,8 @@ final class Listeners {
     private static final long FULL_QUEUE_PAUSE_NANOS = 10_000_000;
 
     /** The connection. Both methods are called from the flows of channels. */
-    interface Client {
-        /** Requests a call of {@link Listeners#write} if the client is idle. */
+    public interface Client {
+        /** Requests a call of {@link Listeners#drain} if the client is idle. */
         void notificationsArrived();
 
         /** Ends the connection, because notifications would be lost. */
@@ -72,7 +73,7 @@ final class Listeners {
         }
     }
 
-    private final SqlSession sql;
+    private final SqlExecutor executor;
     private final Map<String, Channel> open = new HashMap<>();
     private final BlockingQueue<Notification> queue = new LinkedBlockingQueue<>();
     private @Nullable Consumer<Channel> starter;
@@ -80,20 +81,23 @@ final class Listeners {
     private Set<String> wanted = Set.of();
     private Set<String> committed = Set.of();
 
-    Listeners(SqlSession sql) {
-        this.sql = sql;
+    Listeners(SqlExecutor executor) {
+        this.executor = executor;
     }
 
-    void attach(Client client, Scheduler scheduler) {
+    public void attach(Client client, Scheduler scheduler) {
         starter = channel -> scheduler.execute("postgres-listen", () -> channel.follow(client, scheduler));
     }
 
     void listen(String name) {
+        if (starter == null) {
+            throw SqlState.NOT_SUPPORTED.failure("LISTEN is not supported over JDBC; use a PostgreSQL client");
+        }
         if (!open.containsKey(name)) {
             if (open.size() == MAX_CHANNELS) {
                 throw SqlState.LIMIT_EXCEEDED.failure("a session may listen on at most " + MAX_CHANNELS + " channels");
             }
-            open.put(name, new Channel(name, sql.listen(name)));
+            open.put(name, new Channel(name, executor.listen(name)));
         }
         wanted = Stream.concat(wanted.stream(), Stream.of(name)).collect(Collectors.toUnmodifiableSet());
     }
@@ -133,12 +137,12 @@ final class Listeners {
         }
     }
 
-    /** Writes the notifications that have arrived. */
-    void write(Output out) {
+    /** Passes the channel and the payload of each notification that has arrived to {@code receiver}. */
+    public void drain(BiConsumer<String, String> receiver) {
         for (int left = queue.size(); left > 0; left--) {
             Notification next = queue.remove();
             if (!next.channel.ended) {
-                Reply.notification(out.buffer(), next.channel.name, next.payload);
+                receiver.accept(next.channel.name, next.payload);
             }
         }
     }

@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
@@ -8,7 +8,6 @@ import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.parse.SessionCommand;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -48,21 +47,20 @@ record PrepareCommands(Preparer preparer, Transaction transaction, PreparedState
         // A statement may declare more parameters than it uses.
         List<Object> values = types.length == 0
                 ? List.of()
-                : evaluate(command.arguments(), types).subList(0, prepared.parameters().size());
-        Portal started = new Portal(statement, values, statement.columns(), PortalRunner.TEXT);
+                : evaluate(command.arguments(), types, portal).subList(0, prepared.parameters().size());
+        Portal started = portal.inner(statement, values);
         transaction.start(started, last);
-        portal.execution = started.execution;
         portal.result = started.result;
     }
 
     /** Evaluates the arguments, and converts them as Bind converts parameters in text form. */
-    private List<Object> evaluate(List<String> arguments, int[] types) {
+    private List<Object> evaluate(List<String> arguments, int[] types, Portal outer) {
         Statement query = select(arguments.stream().map(argument -> "(" + argument + ")").toList());
         if (query.types().length > 0) {
             throw SqlState.UNDEFINED_PARAMETER.failure("the arguments of EXECUTE cannot contain parameters");
         }
         List<Object> values = new ArrayList<>();
-        try (Portal portal = new Portal(query, List.of(), query.columns(), PortalRunner.TEXT)) {
+        try (Portal portal = outer.inner(query, List.of())) {
             transaction.start(portal, false);
             Object[] row = portal.next();
             if (row == null || row.length != types.length || portal.next() != null) {
@@ -72,19 +70,18 @@ record PrepareCommands(Preparer preparer, Transaction transaction, PreparedState
             for (int i = 0; i < types.length; i++) {
                 values.add(row[i] == null
                         ? null
-                        : ParameterReader.read(text(row[i], query.columns().get(i), types[i]), types[i], false, i + 1));
+                        : TextParameters.read(text(row[i], query.columns().get(i), types[i]), types[i]));
             }
         }
         return values;
     }
 
-    private byte[] text(Object value, Column column, int target) {
+    private String text(Object value, Column column, int target) {
         boolean toInteger = target == PostgresType.INT2.oid() || target == PostgresType.INT4.oid()
                 || target == PostgresType.INT8.oid();
-        String text = toInteger && value instanceof BigDecimal number
+        return toInteger && value instanceof BigDecimal number
                 ? number.setScale(0, RoundingMode.HALF_UP).toPlainString()
                 : DataTypes.of(column.type()).format(value, transaction.settings().zone());
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private Statement select(List<String> items) {

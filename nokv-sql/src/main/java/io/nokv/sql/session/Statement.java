@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
@@ -8,48 +8,48 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A prepared statement: a session command, a statement of the engine, or the empty statement.
+ * A prepared statement: a session command, a statement of the executor, or the empty statement.
  *
  * @param verb its first word in upper case
  * @param command null unless it is a session command
- * @param prepared null unless the engine executes it
+ * @param prepared null unless the executor executes it
  * @param columns the columns of its rows; empty if it returns none
  * @param types the OIDs of its parameters
  * @param inner the query of DECLARE or COPY
  */
-record Statement(String sql, String verb, @Nullable SessionCommand command, @Nullable PreparedSql prepared,
+public record Statement(String sql, String verb, @Nullable SessionCommand command, @Nullable PreparedSql prepared,
         List<Column> columns, int[] types, @Nullable Statement inner) {
     /** Sets {@code charge} to the size of this statement and {@code moreBytes}. */
     void charge(SessionMemory.Charge charge, long moreBytes) {
         charge.setStatement(sql, inner == null ? prepared : inner.prepared, moreBytes + 4L * types.length);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return command == null && prepared == null;
     }
 
     /** Returns whether an execution may take longer than some microseconds. */
-    boolean mayTakeLong(boolean inTransaction) {
+    public boolean mayTakeLong(boolean inTransaction) {
         return command instanceof SessionCommand.Cursor || command instanceof SessionCommand.Copy
                 || command instanceof SessionCommand.Prepare || command instanceof SessionCommand.Execute
                 || (prepared != null && (inTransaction || !prepared.isBrief()));
     }
 
-    boolean isQuery() {
+    public boolean isQuery() {
         return prepared != null && prepared.kind() == PreparedSql.Kind.QUERY;
     }
 
     /** Returns whether it reads a few rows by their keys. */
-    boolean isPointQuery() {
+    public boolean isPointQuery() {
         return isQuery() && prepared.isBrief();
     }
 
-    boolean changes() {
+    public boolean changes() {
         return prepared != null && prepared.kind() == PreparedSql.Kind.CHANGE;
     }
 
     /** Returns whether it is an INSERT, UPDATE or DELETE, or the EXECUTE of one. */
-    boolean isRowChange() {
+    public boolean isRowChange() {
         return verb.equals("INSERT") || verb.equals("UPDATE") || verb.equals("DELETE");
     }
 
@@ -59,7 +59,7 @@ record Statement(String sql, String verb, @Nullable SessionCommand command, @Nul
     }
 
     /** Returns the command tag for a number of rows. */
-    String tag(long count) {
+    public String tag(long count) {
         if (prepared != null && prepared.tag(count) instanceof String own) {
             return own;
         }

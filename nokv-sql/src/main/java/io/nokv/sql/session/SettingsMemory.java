@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.limit.SessionMemory;
@@ -26,7 +26,7 @@ final class SettingsMemory {
 
     private static long weight(Settings settings) {
         long bytes = 0;
-        for (String value : settings.all().values()) {
+        for (String value : settings.chosen().values()) {
             bytes += SETTING_BYTES + Values.weightIfLarge(value);
         }
         return bytes;

@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
@@ -9,28 +9,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A statement with its parameters, and with its result once it has started. A cursor is a portal too. */
-final class Portal implements AutoCloseable {
+public final class Portal implements AutoCloseable {
     /** The {@link #depth} of a cursor WITH HOLD whose transaction has committed. */
     static final int COMMITTED = -1;
+    /** The {@link #formats} of a portal without binary columns. */
+    public static final boolean[] TEXT = {};
 
-    final Statement statement;
-    final List<Object> values;
-    final List<Column> columns;
-    final boolean[] formats;
+    public final Statement statement;
+    public final List<Object> values;
+    public final List<Column> columns;
+    /** Which columns the client receives in binary form. Only the protocol reads it. */
+    public final boolean[] formats;
     /** Null before the start and after the last row. */
     @Nullable
     SqlResult result;
     /** The error of a query that was started early. The first read throws it. */
     @Nullable
     SqlFailure deferred;
-    /** The id by which the engine cancels the execution; 0 before the start. */
-    long execution;
+    /** The id by which the executor cancels the execution; 0 before the start. */
+    volatile long execution;
+    /** The time limit, or 0 for the setting {@code statement_timeout}. */
+    long timeoutMillis;
+    /** The number of rows that a completed statement has changed or skipped. */
+    long updateCount;
     /** The number of savepoints that were open at its creation, or {@link #COMMITTED}. */
     int depth;
     /** Whether it is a BINARY cursor, from which a simple query fetches binary values. */
     boolean binary;
-    /** Whether a simple query has yet to send its RowDescription. */
-    boolean undescribed;
     /** Whether it is a cursor WITH HOLD. */
     boolean held;
     /** Whether it has no more rows. */
@@ -44,15 +49,23 @@ final class Portal implements AutoCloseable {
     /** Null unless the portal is registered in {@link Portals}. */
     SessionMemory.@Nullable Charge memory;
 
-    Portal(Statement statement, List<Object> values, List<Column> columns, boolean[] formats) {
+    public Portal(Statement statement, List<Object> values, List<Column> columns, boolean[] formats) {
         this.statement = statement;
         this.values = values;
         this.columns = columns;
         this.formats = formats;
     }
 
+    /** Returns a portal for a statement that this portal's command runs. It has the same id and time limit. */
+    public Portal inner(Statement query, List<Object> arguments) {
+        Portal inner = new Portal(query, arguments, query.columns(), TEXT);
+        inner.execution = execution;
+        inner.timeoutMillis = timeoutMillis;
+        return inner;
+    }
+
     /** Charges the parameters, and {@code rowBytes} of stored rows, to the session. A portal that ends with its message is not charged. */
-    void charge(long rowBytes) {
+    public void charge(long rowBytes) {
         long bytes = rowBytes;
         for (Object value : values) {
             bytes += Values.weight(value);
@@ -62,24 +75,46 @@ final class Portal implements AutoCloseable {
         }
     }
 
-    boolean isStarted() {
+    public boolean isStarted() {
         return result != null || deferred != null || ended;
     }
 
     /**
-     * Marks the portal as running. The caller sets {@link #runnable} again if more executions may follow.
+     * Marks the portal as running. The caller calls {@link #release} if more executions may follow.
      *
      * @throws SqlFailure 55000 if it cannot run
      */
-    void acquire(String name) {
+    public void acquire(String name) {
         if (!runnable) {
             throw new SqlFailure("55000", "PORTAL_NOT_READY", "portal \"" + name + "\" cannot be run", null);
         }
         runnable = false;
     }
 
+    public void release() {
+        runnable = true;
+    }
+
+    public boolean isRunnable() {
+        return runnable;
+    }
+
+    public boolean isBinary() {
+        return binary;
+    }
+
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    /** Discards the result of a query, so that it can be started again. */
+    public void rewind() {
+        close();
+        ended = false;
+    }
+
     /** Returns the next row of a started portal, or null after the last one. */
-    Object @Nullable [] next() {
+    public Object @Nullable [] next() {
         if (deferred != null) {
             throw deferred;
         }
@@ -92,7 +127,7 @@ final class Portal implements AutoCloseable {
     }
 
     /** Stops the statement's clock until the next row is read. */
-    void pause() {
+    public void pause() {
         if (result != null) {
             result.pause();
         }

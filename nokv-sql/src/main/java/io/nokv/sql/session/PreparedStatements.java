@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.SessionMemory;
@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The prepared statements of a session by name. They outlive transactions. The unnamed statement has the empty name. */
-final class PreparedStatements {
+public final class PreparedStatements {
     private static final int MAX_STATEMENTS = 1_024;
 
     private record Entry(Statement statement, SessionMemory.Charge charge) {}
@@ -19,7 +19,7 @@ final class PreparedStatements {
     }
 
     /** Fails with 42P05 if the name is in use, and with 54000 if the session has too many statements. */
-    void add(String name, Statement statement) {
+    public void add(String name, Statement statement) {
         if (statements.containsKey(name)) {
             throw new SqlFailure("42P05", "DUPLICATE_STATEMENT", "prepared statement \"" + name + "\" already exists",
                     null);
@@ -36,7 +36,7 @@ final class PreparedStatements {
     }
 
     /** Returns a statement, or fails with 26000. */
-    Statement get(String name) {
+    public Statement get(String name) {
         Entry entry = statements.get(name);
         if (entry == null) {
             throw new SqlFailure("26000", "UNKNOWN_STATEMENT",
@@ -48,7 +48,7 @@ final class PreparedStatements {
         return entry.statement;
     }
 
-    void remove(String name) {
+    public void remove(String name) {
         Entry entry = statements.remove(name);
         if (entry != null) {
             entry.charge.close();

@@ -1,0 +1,43 @@
+package io.nokv.sql.api;
+
+import java.time.ZoneId;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The settings and transaction modes of a session, as its statements see them. Only the executing thread may change them. */
+public interface SessionState {
+    /** The rule by which the statements of a transaction choose their version. */
+    enum Isolation {
+        /** Each statement reads the latest version. */
+        READ_COMMITTED,
+        /** Statements read one version, until one with a locking clause advances it. */
+        DEFAULT,
+        /** All statements read one version. */
+        REPEATABLE_READ
+    }
+
+    /** Returns the settings by lower-case name. The map is immutable, and may omit a setting that has never been set. */
+    Map<String, String> values();
+
+    /** Returns a setting as SHOW prints it. A transaction that has shown REPEATABLE READ as its level keeps its version from then on. */
+    String show(String name);
+
+    /**
+     * Changes a setting as SET does, and returns the new value.
+     *
+     * @param value null to reset the setting
+     */
+    String set(String name, @Nullable String value, boolean local);
+
+    ZoneId zone();
+
+    boolean readOnly();
+
+    /** Returns the limit for the wait for one lock, or 0 for none. */
+    long lockTimeoutMillis();
+
+    Isolation isolation();
+
+    /** Records that the transaction has moved to a later version than its earlier statements read. */
+    void versionAdvanced();
+}

@@ -1,0 +1,93 @@
+package io.nokv.sql.api;
+
+import java.util.List;
+
+/**
+ * The planner and executor of one session. It runs queries, changes and definitions, and holds their uncommitted writes. The session's state machine
+ * decides when a transaction begins and ends. Used by one thread at a time, except for the methods that cancel. Every error is a {@link SqlFailure}.
+ */
+public interface SqlExecutor extends AutoCloseable {
+    /** Sets the source of the settings. Must be called once, before any statement. */
+    void attach(SessionState state);
+
+    /** Gives functions such as {@code pg_backend_pid} access to the client's connection. */
+    void attach(Backend backend);
+
+    /** Like {@link SqlSession#prepare(String, List)}, for any statement but a session command. */
+    PreparedSql prepare(String sql, List<Column.Type> declared);
+
+    /** See {@link SqlSession#checkSyntax}. */
+    void checkSyntax(String sql);
+
+    /**
+     * Like {@link SqlSession#execute}. Unless {@link #begin} has been called, a change is committed when this returns.
+     *
+     * @param timeoutMillis 0 for no limit
+     */
+    SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
+            long timeoutMillis);
+
+    /** See {@link SqlSession#executeBatch}. */
+    default long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
+        long[] counts = new long[rows.size()];
+        for (int i = 0; i < counts.length; i++) {
+            try (SqlResult result = execute(statement, rows.get(i), statementId, 0, timeoutMillis)) {
+                counts[i] = result.updateCount();
+            } catch (SqlFailure e) {
+                throw e.inBatchRow(i);
+            }
+        }
+        return counts;
+    }
+
+    /** See {@link SqlSession#cancel}. */
+    boolean cancel(long statementId);
+
+    /** See {@link SqlSession#cancelAll}. */
+    void cancelAll();
+
+    /** Makes the following statements one transaction, which takes its version at the first of them. */
+    void begin();
+
+    /** Returns whether the open transaction has taken its version. */
+    boolean hasVersion();
+
+    /** Commits the open transaction. A commit that fails also ends it. */
+    void commit();
+
+    void rollback();
+
+    /** Returns a mark for {@link #rollbackTo} in the open transaction. */
+    int savepoint();
+
+    /** Undoes the changes since the mark, which stays valid. */
+    void rollbackTo(int mark);
+
+    /** Drops the temporary tables and views. */
+    void discardTemporary();
+
+    /** Returns whether the open transaction holds locks of FOR UPDATE or FOR SHARE. */
+    boolean holdsRowLocks();
+
+    /** Returns whether the database is a replica that rejects all changes. */
+    boolean isReplica();
+
+    /** Returns whether the user is a superuser, or the database has no users. */
+    boolean isAdministrator();
+
+    /** See {@link SqlSession#catalog}. */
+    SqlCatalog catalog();
+
+    /** See {@link SqlSession#builtInCatalog}. */
+    SqlCatalog builtInCatalog();
+
+    /** See {@link SqlSession#indexes}. */
+    List<SqlCatalog.Index> indexes();
+
+    /** Starts to follow the changes below a directory, with the rights of the session's user. The caller must close the result. */
+    Notifications listen(String directory);
+
+    /** Rolls back and closes open results. */
+    @Override
+    void close();
+}

@@ -1,0 +1,304 @@
+package io.nokv.sql.session;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlExecutor;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.limit.SessionMemory;
+import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.setting.Settings;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A SQL session. The methods of {@link SqlSession} execute whole statements. The accessors give PostgreSQL's protocol the parts for single steps.
+ * Used by one thread at a time, except for the methods that cancel.
+ */
+public final class Session implements SqlSession {
+    private final SqlExecutor executor;
+    private final String mount;
+    private final SessionMemory memory;
+    private final TransactionSettings settings;
+    private final Executions executions;
+    private final Transaction transaction;
+    private final Preparer preparer;
+    private final Commands commands;
+    /** The session commands that run or have unread rows, by the caller's id. */
+    private final Map<Long, Portal> runningCommands = new ConcurrentHashMap<>();
+    private boolean closed;
+
+    private Session(SqlEngine engine, SqlExecutor executor, SqlEngine.SessionOptions options) {
+        this.executor = executor;
+        this.mount = options.mount();
+        this.memory = new SessionMemory(engine.serverMemory().sessions());
+        this.settings = new TransactionSettings(initialSettings(executor, options), memory);
+        this.executions = new Executions(executor, engine.clock());
+        Portals portals = new Portals(memory);
+        this.transaction = new Transaction(executor, executions, settings, portals);
+        this.preparer = new Preparer(executor, transaction, portals, new PreparedStatements(memory));
+        this.commands = new Commands(preparer, settings, executions);
+        settings.setReadOnlyConnection(executor.isReplica() && !options.ofPostgres());
+        executor.attach(settings);
+    }
+
+    /** Opens a session. Fails as {@link SqlEngine#openExecutor} does, and as SET does for an invalid setting. */
+    public static Session open(SqlEngine engine, SqlEngine.SessionOptions options) {
+        SqlExecutor executor = engine.openExecutor(options);
+        try {
+            return new Session(engine, executor, options);
+        } catch (RuntimeException | Error e) {
+            executor.close();
+            throw e;
+        }
+    }
+
+    private static Settings initialSettings(SqlExecutor executor, SqlEngine.SessionOptions options) {
+        Settings settings = Settings.defaults(options.user(), options.zone()).withAll(options.defaults())
+                .withAll(options.settings());
+        return (executor.isReplica() ? settings.asStandby() : settings).withDefaultModes();
+    }
+
+    public SqlExecutor executor() {
+        return executor;
+    }
+
+    public SessionMemory memory() {
+        return memory;
+    }
+
+    public Transaction transaction() {
+        return transaction;
+    }
+
+    public Executions executions() {
+        return executions;
+    }
+
+    public Preparer preparer() {
+        return preparer;
+    }
+
+    public Commands commands() {
+        return commands;
+    }
+
+    // ---- statements -------------------------------------------------------------------------------------------
+
+    @Override
+    public PreparedSql prepare(String sql, List<Column.Type> declared) {
+        requireOpen();
+        SessionCommand command = sql == null ? null : StatementParser.sessionCommand(sql);
+        if (command == null) {
+            return executor.prepare(sql, declared);
+        }
+        int[] oids = declared.stream().mapToInt(type -> type == Column.Type.NULL ? 0 : DataTypes.of(type).oid())
+                .toArray();
+        return new PreparedCommand(preparer.prepare(sql, oids));
+    }
+
+    @Override
+    public void checkSyntax(String sql) {
+        executor.checkSyntax(sql);
+    }
+
+    @Override
+    public SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
+            long timeoutMillis) {
+        TransactionSettings.Snapshot before = beginStatement();
+        try {
+            SqlResult result = statement instanceof PreparedCommand command
+                    ? execute(command.statement(), parameters, statementId, maxRows, timeoutMillis)
+                    : transaction.execute(statement, parameters, statementId, maxRows, timeoutMillis);
+            if (!statement.returnsRows()) {
+                transaction.finish();
+                return result;
+            }
+            return transaction.inBlock() ? result : new AutocommitRows(result, transaction);
+        } catch (RuntimeException | Error e) {
+            transaction.failStatement(before);
+            throw e;
+        }
+    }
+
+    /** Ends the transaction of an earlier autocommitted query whose rows the caller has not read to their end. */
+    private TransactionSettings.Snapshot beginStatement() {
+        requireOpen();
+        transaction.finish();
+        return settings.snapshot();
+    }
+
+    private SqlResult execute(Statement command, List<Object> parameters, long id, long maxRows, long timeoutMillis) {
+        if (command.columns().isEmpty() && !preparer.columns(command).isEmpty()) {
+            throw SqlState.INVALID_CURSOR_STATE
+                    .failure("the cursor was declared after this FETCH was prepared; prepare the FETCH again");
+        }
+        Portal portal = new Portal(command, parameters, command.columns(), Portal.TEXT);
+        portal.timeoutMillis = timeoutMillis;
+        SessionMemory.Charge charge = memory.newCharge();
+        portal.memory = charge;
+        runningCommands.put(id, portal);
+        SqlResult result = new PortalResult(portal, maxRows, () -> {
+            runningCommands.remove(id, portal);
+            charge.close();
+        });
+        boolean hasRows = false;
+        try {
+            transaction.admit(portal);
+            hasRows = commands.start(portal, true, true) == null;
+            return result;
+        } finally {
+            if (!hasRows) {
+                result.close();
+            }
+        }
+    }
+
+    @Override
+    public long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
+        if (statement instanceof PreparedCommand) {
+            return rows.stream().mapToLong(row -> execute(statement, row, statementId, 0, timeoutMillis).updateCount())
+                    .toArray();
+        }
+        TransactionSettings.Snapshot before = beginStatement();
+        try {
+            long[] counts = transaction.executeBatch(statement, rows, statementId, timeoutMillis);
+            transaction.finish();
+            return counts;
+        } catch (RuntimeException | Error e) {
+            transaction.failStatement(before);
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean cancel(long statementId) {
+        Portal command = runningCommands.get(statementId);
+        return executor.cancel(command == null ? statementId : command.execution);
+    }
+
+    @Override
+    public void cancelAll() {
+        executor.cancelAll();
+    }
+
+    // ---- transactions -----------------------------------------------------------------------------------------
+
+    @Override
+    public boolean autoCommit() {
+        return transaction.autoCommit();
+    }
+
+    @Override
+    public void setAutoCommit(boolean on) {
+        requireOpen();
+        transaction.setAutoCommit(on);
+    }
+
+    @Override
+    public boolean readOnly() {
+        return settings.isReadOnlyConnection();
+    }
+
+    @Override
+    public void setReadOnly(boolean on) {
+        requireOpen();
+        if (on != readOnly() && executor.hasVersion()) {
+            throw SqlState.ACTIVE_TRANSACTION.failure("cannot change the read-only mode inside a transaction");
+        }
+        settings.setReadOnlyConnection(on);
+    }
+
+    @Override
+    public boolean readsOneVersion() {
+        return settings.readsOneVersion();
+    }
+
+    @Override
+    public void setIsolation(String level) {
+        beginStatement();
+        settings.setIsolation(level);
+    }
+
+    @Override
+    public void commit() {
+        requireOpen();
+        if (!transaction.inBlock()) {
+            throw SqlState.INVALID_TRANSACTION_STATE.failure("cannot commit in autocommit mode");
+        }
+        transaction.commit();
+    }
+
+    @Override
+    public void rollback() {
+        beginStatement();
+        transaction.rollback();
+    }
+
+    @Override
+    public boolean inTransaction() {
+        return transaction.isInProgress();
+    }
+
+    @Override
+    public boolean holdsLocks() {
+        return executor.holdsRowLocks();
+    }
+
+    // ---- properties -------------------------------------------------------------------------------------------
+
+    @Override
+    public ZoneId zone() {
+        return settings.zone();
+    }
+
+    @Override
+    public long idleMillis() {
+        return settings.current().idleMillis(inTransaction());
+    }
+
+    @Override
+    public String mount() {
+        return mount;
+    }
+
+    @Override
+    public SqlCatalog catalog() {
+        return executor.catalog();
+    }
+
+    @Override
+    public SqlCatalog builtInCatalog() {
+        return executor.builtInCatalog();
+    }
+
+    @Override
+    public List<SqlCatalog.Index> indexes() {
+        return executor.indexes();
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw SqlState.SESSION_CLOSED.failure("the session is closed");
+        }
+    }
+
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        try (executor; memory) {
+            transaction.listeners().close();
+            preparer.portals().closeIf(_ -> true);
+        }
+    }
+}

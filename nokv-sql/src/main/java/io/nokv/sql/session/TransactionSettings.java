@@ -1,0 +1,262 @@
+package io.nokv.sql.session;
+
+import io.nokv.sql.api.SessionState;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.limit.SessionMemory;
+import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.setting.SettingRules;
+import io.nokv.sql.setting.Settings;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a session as they change with its transactions and savepoints, and the isolation level that follows from them. */
+final class TransactionSettings implements SessionState {
+    /**
+     * The settings at one point of a transaction.
+     *
+     * @param current the values in effect
+     * @param afterCommit the values without those of SET LOCAL
+     */
+    record Snapshot(Settings current, Settings afterCommit) {}
+
+    /** The settings of a savepoint. Its bytes include those of earlier savepoints. */
+    private record Saved(Snapshot settings, long totalBytes) {}
+
+    private final SettingsMemory memory;
+    /** The values that RESET restores. */
+    private final Settings initial;
+    private final List<Saved> savepoints = new ArrayList<>();
+    private volatile Snapshot settings;
+    private Snapshot atStart;
+    /** JDBC's read-only mode. Unlike the setting, no statement can turn it off. */
+    private boolean readOnlyConnection;
+    /** Whether a query has fixed the modes of the transaction. */
+    private boolean queried;
+    /** Whether that query has fixed the level READ COMMITTED. */
+    private boolean readCommitted;
+    /** Whether the transaction has read two versions. */
+    private volatile boolean advanced;
+    /** Whether the transaction has reported REPEATABLE READ, so that it must not advance. */
+    private volatile boolean reportedRepeatableRead;
+
+    TransactionSettings(Settings initial, SessionMemory memory) {
+        this.initial = initial;
+        this.memory = new SettingsMemory(memory, initial);
+        settings = new Snapshot(initial, initial);
+        atStart = settings;
+    }
+
+    /** Returns the settings in effect. Callable from any thread. */
+    Settings current() {
+        return settings.current;
+    }
+
+    @Override
+    public Map<String, String> values() {
+        return settings.current.chosen();
+    }
+
+    @Override
+    public ZoneId zone() {
+        return settings.current.zone();
+    }
+
+    @Override
+    public long lockTimeoutMillis() {
+        return settings.current.lockTimeoutMillis();
+    }
+
+    @Override
+    public String show(String name) {
+        return switch (name) {
+            case Settings.ISOLATION -> reportIsolation();
+            case Settings.READ_ONLY -> readOnly() ? "on" : "off";
+            default -> settings.current.get(name);
+        };
+    }
+
+    // ---- modes ------------------------------------------------------------------------------------------------
+
+    @Override
+    public boolean readOnly() {
+        return readOnlyConnection || settings.current.readOnly();
+    }
+
+    boolean isReadOnlyConnection() {
+        return readOnlyConnection;
+    }
+
+    void setReadOnlyConnection(boolean on) {
+        readOnlyConnection = on;
+    }
+
+    /** Records the first query of the transaction. */
+    void fixModes() {
+        if (!queried) {
+            queried = true;
+            readCommitted = settings.current.grantsReadCommitted();
+        }
+    }
+
+    @Override
+    public Isolation isolation() {
+        if (queried ? readCommitted : settings.current.grantsReadCommitted()) {
+            return Isolation.READ_COMMITTED;
+        }
+        return reportedRepeatableRead || settings.current.requestsRepeatableRead()
+                ? Isolation.REPEATABLE_READ
+                : Isolation.DEFAULT;
+    }
+
+    @Override
+    public void versionAdvanced() {
+        advanced = true;
+    }
+
+    /** Returns whether all statements of the transaction so far have read one version, and the next plain query will too. */
+    boolean readsOneVersion() {
+        return !advanced && isolation() != Isolation.READ_COMMITTED;
+    }
+
+    private String reportIsolation() {
+        if (readsOneVersion()) {
+            reportedRepeatableRead = true;
+            return Settings.REPEATABLE_READ;
+        }
+        return isolation() == Isolation.READ_COMMITTED ? settings.current.get(Settings.ISOLATION) : "read committed";
+    }
+
+    /** Sets the default level outside the transaction's control. The current transaction takes it too, if that is still possible. */
+    void setIsolation(String level) {
+        boolean appliesNow = !queried || (level.equals(Settings.REPEATABLE_READ) && readsOneVersion());
+        UnaryOperator<Settings> change = values -> {
+            Settings next = values.with(Settings.DEFAULT_ISOLATION, List.of(level));
+            return appliesNow ? next.with(Settings.ISOLATION, List.of(level)) : next;
+        };
+        UnaryOperator<Snapshot> changeBoth = old -> new Snapshot(change.apply(old.current),
+                change.apply(old.afterCommit));
+        settings = changeBoth.apply(settings);
+        atStart = changeBoth.apply(atStart);
+        savepoints.replaceAll(saved -> new Saved(changeBoth.apply(saved.settings), saved.totalBytes));
+        reportedRepeatableRead &= queried;
+    }
+
+    // ---- assignments ------------------------------------------------------------------------------------------
+
+    @Override
+    public String set(String written, @Nullable String value, boolean local) {
+        String name = Settings.key(written);
+        assign(new SessionCommand.Assignment(name, value == null ? List.of() : SettingRules.split(name, value)), local);
+        return show(name);
+    }
+
+    void resetAll() {
+        settings = new Snapshot(initial.withModesOf(settings.current), initial);
+    }
+
+    void assign(SessionCommand.Assignment assignment, boolean local) {
+        String name = Settings.key(assignment.name());
+        Settings next;
+        if (!assignment.values().isEmpty()) {
+            next = settings.current.with(name, assignment.values());
+        } else if (Settings.isMode(name)) {
+            throw SqlState.NOT_SUPPORTED.failure("parameter \"" + name + "\" cannot be reset");
+        } else {
+            next = settings.current.reset(name, initial);
+        }
+        memory.grow(next, savepointBytes());
+        if (Settings.isMode(name)) {
+            checkMode(name, next);
+            reportedRepeatableRead &= queried || !name.equals(Settings.ISOLATION);
+        }
+        settings = new Snapshot(next,
+                local || Settings.isMode(name) ? settings.afterCommit : settings.afterCommit.withValueOf(name, next));
+    }
+
+    /** A transaction can become read-only at any time. Other modes are fixed by its first query, and inside a subtransaction. */
+    private void checkMode(String name, Settings next) {
+        boolean becomesWritable = settings.current.readOnly() && !next.readOnly();
+        boolean restricted = becomesWritable || name.equals(Settings.DEFERRABLE)
+                || !next.get(Settings.ISOLATION).equals(settings.current.get(Settings.ISOLATION))
+                || (advanced && next.requestsRepeatableRead());
+        if (restricted && (queried || !savepoints.isEmpty())) {
+            throw SqlState.ACTIVE_TRANSACTION.failure(queried
+                    ? name + " must be set before any query of the transaction"
+                    : name + " cannot be set while a savepoint exists; set it at the start of the transaction");
+        }
+        if (becomesWritable && next.isStandby() && !readOnlyConnection) {
+            throw SqlState.NOT_SUPPORTED.failure("cannot set transaction read-write mode on a read-only server");
+        }
+    }
+
+    // ---- transactions -----------------------------------------------------------------------------------------
+
+    Snapshot snapshot() {
+        return settings;
+    }
+
+    /** Undoes the assignments of a statement that has failed. */
+    void restore(Snapshot before) {
+        settings = before;
+    }
+
+    /** Undoes the assignments of the innermost subtransaction, or else of the transaction. */
+    void abort() {
+        settings = savepoints.isEmpty() ? atStart : savepoints.getLast().settings;
+    }
+
+    /** Returns the settings whose modes AND CHAIN passes to the next transaction. */
+    Settings modesToChain(boolean commit) {
+        return commit || savepoints.isEmpty() ? settings.current : savepoints.getFirst().settings.current;
+    }
+
+    /** Gives a new transaction the modes of the previous one. */
+    void chain(Settings modes) {
+        settings = new Snapshot(settings.current.withModesOf(modes), settings.afterCommit);
+        atStart = settings;
+    }
+
+    void endTransaction(boolean commit) {
+        Settings values = commit ? settings.afterCommit : atStart.afterCommit;
+        if (!settings.equals(atStart) || !settings.current.equals(values)) {
+            Settings next = values.withDefaultModes();
+            settings = new Snapshot(next, next);
+            atStart = settings;
+        }
+        savepoints.clear();
+        memory.endTransaction(settings.current);
+        queried = false;
+        advanced = false;
+        reportedRepeatableRead = false;
+    }
+
+    // ---- savepoints -------------------------------------------------------------------------------------------
+
+    /** Adds a savepoint, and charges its memory. */
+    void savepoint(String name) {
+        long bytes = savepointBytes() + SettingsMemory.ofSavepoint(name, settings.current,
+                !savepoints.isEmpty() && savepoints.getLast().settings.equals(settings));
+        memory.grow(settings.current, bytes);
+        savepoints.add(new Saved(settings, bytes));
+    }
+
+    private long savepointBytes() {
+        return savepoints.isEmpty() ? 0 : savepoints.getLast().totalBytes;
+    }
+
+    /** Removes the savepoint at an index, and all later ones. */
+    void release(int index) {
+        Settings outer = savepoints.get(index).settings.current;
+        settings = new Snapshot(settings.current.withModesOf(outer), settings.afterCommit);
+        savepoints.subList(index, savepoints.size()).clear();
+    }
+
+    void rollbackTo(int index) {
+        savepoints.subList(index + 1, savepoints.size()).clear();
+        settings = savepoints.get(index).settings;
+    }
+}
