@@ -149,6 +149,7 @@
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-jdbc</artifactId><version>${project.version}</version></dependency>

@@ -22,6 +22,15 @@
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The sample tree, for the tests of the modules above. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
   <profiles>
     <profile>
       <!-- Dependencies of the tests; the launcher builds without them. -->

@@ -32,6 +32,7 @@
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>

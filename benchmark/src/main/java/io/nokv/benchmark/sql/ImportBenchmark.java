@@ -2,11 +2,11 @@ package io.nokv.benchmark.sql;
 
 import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.load.directory.ImportOptions;
+import io.nokv.load.directory.ImportReport;
+import io.nokv.load.directory.TreeImport;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.imports.ImportOptions;
-import io.nokv.server.imports.ImportReport;
-import io.nokv.server.imports.TreeImport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

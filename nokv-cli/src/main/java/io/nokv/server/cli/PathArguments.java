@@ -1,7 +1,7 @@
 package io.nokv.server.cli;
 
+import io.nokv.load.bucket.S3Address;
 import io.nokv.server.config.LocalPath;
-import io.nokv.server.s3.S3Address;
 import java.nio.file.Path;
 import java.util.Set;
 import picocli.CommandLine.Model.ArgSpec;

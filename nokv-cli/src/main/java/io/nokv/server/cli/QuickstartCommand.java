@@ -1,5 +1,10 @@
 package io.nokv.server.cli;
 
+import io.nokv.load.directory.ImportOptions;
+import io.nokv.load.directory.ImportOptions.FileId;
+import io.nokv.load.directory.ImportReport;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
 import io.nokv.server.cli.sql.SqlCommand;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
@@ -12,11 +17,6 @@ import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.server.database.SharedDatabases.Lease;
-import io.nokv.server.imports.ImportOptions;
-import io.nokv.server.imports.ImportOptions.FileId;
-import io.nokv.server.imports.ImportReport;
-import io.nokv.server.posix.Posix;
-import io.nokv.server.posix.PosixException;
 import io.nokv.sqlline.Shell;
 import java.nio.file.Path;
 import java.util.List;

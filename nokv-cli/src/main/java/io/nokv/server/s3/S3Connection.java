@@ -1,5 +1,7 @@
 package io.nokv.server.s3;
 
+import io.nokv.load.bucket.BucketListing;
+import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +16,7 @@ import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /** A client of an S3 service, which retries after temporary failures. Not thread-safe. */
-public final class S3Connection implements AutoCloseable {
+public final class S3Connection implements BucketListing, AutoCloseable {
     private final S3Credentials credentials;
     private final S3Retries retries;
     private final S3Client client;
@@ -53,8 +55,21 @@ public final class S3Connection implements AutoCloseable {
         return new S3Download(client, retries, object);
     }
 
-    /** Returns one page of the objects below a prefix: the first after {@code startAfter}, or the one that {@code token} stands for. */
-    ListObjectsV2Response list(S3Address prefix, @Nullable String startAfter, @Nullable String token) {
+    @Override
+    public Page list(S3Address prefix, @Nullable String startAfter, @Nullable String token) {
+        ListObjectsV2Response page = request(prefix, startAfter, token);
+        boolean truncated = page.isTruncated();
+        if (truncated && (page.nextContinuationToken() == null || page.nextContinuationToken().isEmpty())) {
+            throw new InputException("the listing of " + prefix + " is incomplete and has no continuation token;"
+                    + " the server must support ListObjectsV2");
+        }
+        return new Page(
+                page.contents().stream().map(object -> new Item(object.key(), object.size(), object.lastModified(),
+                        object.eTag(), object.storageClassAsString())).toList(),
+                truncated ? page.nextContinuationToken() : null);
+    }
+
+    private ListObjectsV2Response request(S3Address prefix, @Nullable String startAfter, @Nullable String token) {
         return retries.run(prefix, () -> {
             // URL encoding lets XML carry keys with control characters. The SDK decodes them.
             ListObjectsV2Response page = client.listObjectsV2(list -> list.bucket(prefix.bucket()).prefix(prefix.key())

@@ -1,5 +1,6 @@
 package io.nokv.server.s3;
 
+import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.EOFException;
 import java.io.IOException;

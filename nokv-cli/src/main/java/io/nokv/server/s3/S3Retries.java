@@ -5,6 +5,7 @@ import io.nokv.base.retry.Backoff;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.IOException;
 import java.net.ConnectException;

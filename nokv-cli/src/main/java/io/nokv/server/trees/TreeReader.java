@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.load.tree.FileContents;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

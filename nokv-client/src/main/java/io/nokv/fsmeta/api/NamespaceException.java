@@ -12,6 +12,7 @@ public final class NamespaceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
+    private int step = -1;
 
     public NamespaceException(Reason reason, String message) {
         this(reason, message, null);
@@ -40,6 +41,40 @@ public final class NamespaceException extends RuntimeException {
 
     public Reason reason() {
         return reason;
+    }
+
+    /** Returns the index of the step at which a transaction with several steps failed, counted from 0, or -1. */
+    public int step() {
+        return step;
+    }
+
+    /** Returns this failure as the failure of one step of a transaction. The message then starts with the step's index. */
+    public NamespaceException inStep(int index) {
+        NamespaceException failure = new NamespaceException(reason, stepPrefix(index) + messageWithoutStep(), this);
+        failure.step = index;
+        return failure;
+    }
+
+    /**
+     * Returns a failure that a server has reported.
+     *
+     * @param message the server's message, as {@link #inStep} has made it
+     * @param step the index of the failed step, or -1
+     */
+    public static NamespaceException reported(Reason reason, String message, int step) {
+        NamespaceException failure = new NamespaceException(reason, message);
+        failure.step = step;
+        return failure;
+    }
+
+    /** Returns the message without the index of the {@link #step}. */
+    public String messageWithoutStep() {
+        String prefix = stepPrefix(step);
+        return step >= 0 && getMessage().startsWith(prefix) ? getMessage().substring(prefix.length()) : getMessage();
+    }
+
+    private static String stepPrefix(int index) {
+        return "step " + index + ": ";
     }
 
     /** The same failure as the namespace reports it. */

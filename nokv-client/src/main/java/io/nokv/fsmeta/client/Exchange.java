@@ -30,6 +30,8 @@ final class Exchange<Q, R> {
         }
     }
 
+    private record FailedStep(Refusal refusal, int step) {}
+
     private final Rpc<Q, R> rpc;
     private final Q request;
     private final boolean repeatable;
@@ -43,7 +45,7 @@ final class Exchange<Q, R> {
     private int moves;
     private boolean mayHaveHappened;
 
-    /** Null until done; then the response or {@link Refusal}. */
+    /** Null until done; then the response, a {@link Refusal} or a {@link FailedStep}. */
     private volatile Object outcome;
     private volatile Thread waiter;
     private volatile Runnable listener;
@@ -101,20 +103,25 @@ final class Exchange<Q, R> {
 
     /** The service itself said no. */
     void refused(Refusal refusal) {
+        refused(refusal, -1);
+    }
+
+    /** @param step the index of the failed step of a transaction, or -1 */
+    void refused(Refusal refusal, int step) {
         if (refusal.reason() != Reason.OVERLOADED) {
-            settle(refusal);
+            settle(refusal, step);
             return;
         }
         retries.failOver(moves++, moved -> {
             if (moved && retries.again(this, attempts)) {
                 attempts++;
             } else {
-                settle(refusal);
+                settle(refusal, step);
             }
         });
     }
 
-    private void settle(Refusal refusal) {
+    private void settle(Refusal refusal, int step) {
         boolean unsure = mayHaveHappened;
         if (refusal.reason() == Reason.UNKNOWN_OUTCOME && repeatable) {
             // The request's id tells what happened, for example after a change of the leader.
@@ -127,6 +134,8 @@ final class Exchange<Q, R> {
         if (unsure && !refusal.reason().isConclusive()) {
             unknown("an earlier attempt may have taken effect; the last attempt failed with " + refusal.reason() + ": "
                     + refusal.message());
+        } else if (step >= 0 && refusal.reason() != Reason.UNKNOWN_OUTCOME) {
+            complete(new FailedStep(refusal, step));
         } else {
             complete(refusal);
         }
@@ -259,6 +268,9 @@ final class Exchange<Q, R> {
             throw refusal.reason() == Reason.NOT_FOUND && !changes()
                     ? NamespaceException.notFound(refusal.message())
                     : new NamespaceException(refusal.reason(), refusal.message());
+        }
+        if (outcome instanceof FailedStep failed) {
+            throw NamespaceException.reported(failed.refusal.reason(), failed.refusal.message(), failed.step);
         }
         return (R) outcome;
     }

@@ -62,7 +62,7 @@ final class PipelineConnection {
 
         void answer(PipelineReply reply) {
             if (reply.hasError()) {
-                exchange.refused(WireErrors.refusal(reply.getError()));
+                exchange.refused(WireErrors.refusal(reply.getError()), WireErrors.step(reply.getError()));
                 return;
             }
             R response = exchange.rpc().response(reply);

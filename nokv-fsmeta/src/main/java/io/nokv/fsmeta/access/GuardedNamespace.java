@@ -388,8 +388,9 @@ final class GuardedNamespace implements LocalNamespace {
                                 ? rights.requireRead(step.mount())
                                 : rights.changeable(step.mount())) != null) {
                     throw new NamespaceException(Reason.NOT_PERMITTED,
-                            "step " + i + ": cannot use the result of step " + index
-                                    + ", because that result is not an inode of mount " + step.mount());
+                            "cannot use the result of step " + index
+                                    + ", because that result is not an inode of mount " + step.mount())
+                            .inStep(i);
                 }
             }
         }

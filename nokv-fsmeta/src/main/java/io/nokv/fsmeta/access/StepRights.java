@@ -258,9 +258,11 @@ final class StepRights implements StepGuard {
     /** Returns the failure of a change in {@code mounts} without the quota, authority or conflicting row, which may be hidden. */
     static NamespaceException shown(Rights rights, Collection<String> mounts, NamespaceException failure) {
         String message = maskedMessage(failure.reason());
-        boolean masks = message != null && !String.valueOf(failure.getMessage()).endsWith(message)
-                && mounts.stream().anyMatch(mount -> rights.requireRead(mount) != null);
-        return masks ? new NamespaceException(failure.reason(), message) : failure;
+        if (message == null || mounts.stream().allMatch(mount -> rights.requireRead(mount) == null)) {
+            return failure;
+        }
+        NamespaceException masked = new NamespaceException(failure.reason(), message);
+        return failure.step() < 0 ? masked : masked.inStep(failure.step());
     }
 
     private static @Nullable String maskedMessage(Reason reason) {

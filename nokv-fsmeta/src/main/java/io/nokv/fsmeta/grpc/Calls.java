@@ -169,7 +169,7 @@ final class Calls {
                 Failure failure = failures.of(rpc.name(), t);
                 failed(start, rpc.request(call), failure.reason());
                 return PipelineReply.newBuilder().setId(call.getId())
-                        .setError(WireErrors.error(failure.reason(), failure.message())).build();
+                        .setError(WireErrors.error(failure.reason(), failure.message(), failure.step())).build();
             }
             succeeded(start, rpc.request(call));
             return reply;

@@ -21,8 +21,16 @@ final class Failures {
         this.entropy = entropy;
     }
 
-    /** What the client gets. */
-    record Failure(Reason reason, String message) {}
+    /**
+     * What the client gets.
+     *
+     * @param step the index of the failed step of a transaction, or -1
+     */
+    record Failure(Reason reason, String message, int step) {
+        Failure(Reason reason, String message) {
+            this(reason, message, -1);
+        }
+    }
 
     /** @param rpc for the log */
     Failure of(String rpc, Throwable thrown) {
@@ -30,6 +38,8 @@ final class Failures {
             // Without a cause it says what this port is for, and nothing of the store.
             case NamespaceException e when e.reason() == Reason.READ_ONLY && e.getCause() == null ->
                 new Failure(e.reason(), e.getMessage());
+            case NamespaceException e when e.step() >= 0 && !e.reason().isFailure() ->
+                new Failure(e.reason(), e.getMessage(), e.step());
             case NamespaceException e -> of(rpc, e.reason(), e);
             case NokvException e -> of(rpc, Reason.of(e.code()), e);
             default -> hidden(rpc, Reason.INTERNAL, thrown);

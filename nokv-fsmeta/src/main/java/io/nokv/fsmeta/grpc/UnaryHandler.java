@@ -166,7 +166,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 Failure failure = failures.of(bound.rpc().name(), t);
                 bound.failed(start, request, failure.reason());
                 call.close(WireErrors.status(failure.reason(), failure.message()),
-                        WireErrors.trailers(failure.reason(), failure.message()));
+                        WireErrors.trailers(failure.reason(), failure.message(), failure.step()));
             }
             metrics.leaveRequest();
             return true;

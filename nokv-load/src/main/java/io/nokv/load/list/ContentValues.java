@@ -9,6 +9,8 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.Cells;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -104,7 +106,7 @@ final class ContentValues {
         }
         Content content = (given.isEmpty() ? Content.none(0) : given.getFirst()).withChecksum(checksum);
         if (content.data().length > Content.MAX_INLINE_BYTES
-                || content.size() > entry.get(PathField.SIZE, Long.MAX_VALUE)) {
+                || content.size() > entry.get(EntryField.SIZE, Long.MAX_VALUE)) {
             throw new InvalidValue(
                     "the content has " + content.size() + " bytes, which exceeds the row's \"size\" or the limit of "
                             + Content.MAX_INLINE_BYTES + " bytes for inline data");

@@ -15,6 +15,8 @@ import io.nokv.load.input.InputOptions;
 import io.nokv.load.input.Row;
 import io.nokv.load.input.RowSource;
 import io.nokv.load.list.ColumnMapping.Column;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -158,13 +160,14 @@ final class EntryParser {
                 FileType type = modes.read(value, field == PathField.PERMISSIONS, entry);
                 impliedType = type == null ? impliedType : type;
             }
-            case SIZE, LINK_COUNT, LIMIT_BYTES, LIMIT_INODES -> entry.set(field, integer(value, 0, Long.MAX_VALUE));
-            case UID, GID -> entry.set(field, integer(value, 0, MAX_ID));
-            case RDEV, INODE -> entry.set(field, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
-            case ATIME, MTIME, CTIME -> entry.set(field, entry.get(field, times.nanos(value)));
-            case ATIME_NS -> entry.set(PathField.ATIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
-            case MTIME_NS -> entry.set(PathField.MTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
-            case CTIME_NS -> entry.set(PathField.CTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
+            case SIZE, LINK_COUNT, LIMIT_BYTES, LIMIT_INODES ->
+                entry.set(field.number(), integer(value, 0, Long.MAX_VALUE));
+            case UID, GID -> entry.set(field.number(), integer(value, 0, MAX_ID));
+            case RDEV, INODE -> entry.set(field.number(), integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
+            case ATIME, MTIME, CTIME -> entry.set(field.number(), entry.get(field.number(), times.nanos(value)));
+            case ATIME_NS -> entry.set(EntryField.ATIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
+            case MTIME_NS -> entry.set(EntryField.MTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
+            case CTIME_NS -> entry.set(EntryField.CTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case TARGET -> entry.target = target(value);
             case XATTRS -> readXattrs(value, entry);
             case CONTENT_KIND -> content.kind = ContentValues.kind(value);
@@ -261,12 +264,12 @@ final class EntryParser {
             throw new InvalidValue("a \"target\" is required for a SYMLINK and invalid for other types; the type is "
                     + Objects.requireNonNullElse(entry.type, FileType.FILE));
         }
-        if (entry.get(PathField.RDEV, 0) != 0 && entry.type != FileType.CHAR_DEVICE
+        if (entry.get(EntryField.RDEV, 0) != 0 && entry.type != FileType.CHAR_DEVICE
                 && entry.type != FileType.BLOCK_DEVICE) {
             throw new InvalidValue("only a device can have an \"rdev\"");
         }
         if (!entry.isDirectory()
-                && (entry.get(PathField.LIMIT_BYTES, 0) != 0 || entry.get(PathField.LIMIT_INODES, 0) != 0)) {
+                && (entry.get(EntryField.LIMIT_BYTES, 0) != 0 || entry.get(EntryField.LIMIT_INODES, 0) != 0)) {
             throw new InvalidValue("only a DIRECTORY can have a quota");
         }
         checkXattrs(entry.xattrs);
@@ -281,8 +284,8 @@ final class EntryParser {
             content.location = paths.location(bucket == null ? null : Cells.text(bucket));
         }
         entry.content = content.toContent(entry);
-        if (entry.content != null && entry.content.size() > 0 && !entry.has(PathField.SIZE)) {
-            entry.set(PathField.SIZE, entry.content.size());
+        if (entry.content != null && entry.content.size() > 0 && !entry.has(EntryField.SIZE)) {
+            entry.set(EntryField.SIZE, entry.content.size());
         }
     }
 

@@ -4,6 +4,8 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.load.input.InputException;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -30,28 +32,28 @@ final class HardLinks implements AutoCloseable {
 
     private static byte[] key(PathEntry entry) {
         ByteWriter key = new ByteWriter();
-        entry.encodeKey(key);
+        EntryCodec.encodeKey(entry, key);
         return key.toBytes();
     }
 
     void add(PathEntry entry) {
-        long inode = entry.get(PathField.INODE, 0);
+        long inode = entry.get(EntryField.INODE, 0);
         if (inode == 0 || entry.isDirectory()) {
             output.accept(entry);
             return;
         }
         PathEntry stored = entry;
-        if (entry.get(PathField.LINK_COUNT, 2) < 2) {
+        if (entry.get(EntryField.LINK_COUNT, 2) < 2) {
             // A file with one name is complete. Only a stub is sorted, to detect a reuse of its number.
             output.accept(entry);
             stored = new PathEntry();
             stored.source = entry.source;
             stored.line = entry.line;
-            stored.set(PathField.LINK_COUNT, 1);
+            stored.set(EntryField.LINK_COUNT, 1);
         }
         buffer.reset();
         int keyLength = buffer.u32(entry.mount).u64(inode).size();
-        stored.encodeFields(buffer.bytes(key(stored)));
+        EntryCodec.encodeFields(stored, buffer.bytes(key(stored)));
         byInode.add(buffer.array(), keyLength, buffer.size());
     }
 
@@ -65,7 +67,7 @@ final class HardLinks implements AutoCloseable {
                 inode = cursor.key();
             }
             ByteReader in = new ByteReader(cursor.value());
-            PathEntry entry = PathEntry.decode(in.bytes(), in);
+            PathEntry entry = EntryCodec.decode(in.bytes(), in);
             if (!names.isEmpty()) {
                 join(names.getFirst(), entry, names.size());
             }
@@ -76,8 +78,8 @@ final class HardLinks implements AutoCloseable {
     }
 
     private void join(PathEntry first, PathEntry entry, int namesBefore) {
-        long limit = Math.min(first.get(PathField.LINK_COUNT, Long.MAX_VALUE),
-                entry.get(PathField.LINK_COUNT, Long.MAX_VALUE));
+        long limit = Math.min(first.get(EntryField.LINK_COUNT, Long.MAX_VALUE),
+                entry.get(EntryField.LINK_COUNT, Long.MAX_VALUE));
         String problem = null;
         if (namesBefore >= limit) {
             problem = "has more hard links than its \"link_count\"";
@@ -94,12 +96,12 @@ final class HardLinks implements AutoCloseable {
     }
 
     private void emit(List<PathEntry> names) {
-        if (!names.isEmpty() && names.getFirst().get(PathField.LINK_COUNT, 2) > 1) {
+        if (!names.isEmpty() && names.getFirst().get(EntryField.LINK_COUNT, 2) > 1) {
             PathEntry merged = names.getFirst();
             byte[] primary = names.stream().min(TREE_ORDER).orElseThrow().path;
             for (PathEntry name : names) {
                 name.absorb(merged);
-                name.set(PathField.LINK_COUNT, names.size());
+                name.set(EntryField.LINK_COUNT, names.size());
                 name.linkTo = Arrays.equals(name.path, primary) ? null : primary;
                 output.accept(name);
             }

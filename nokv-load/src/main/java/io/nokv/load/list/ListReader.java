@@ -8,6 +8,7 @@ import io.nokv.load.input.KnownColumns;
 import io.nokv.load.input.Row;
 import io.nokv.load.input.RowSource;
 import io.nokv.load.list.ColumnMapping.Column;
+import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.nokv.load.list;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.load.input.Cells;
 import io.nokv.load.input.InputOptions;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -70,17 +72,17 @@ final class ModeValues {
         Parsed parsed = latest;
         if (parsed == null || parsed.alwaysOctal != alwaysOctal || !parsed.text.equals(text)) {
             FileType type = parse(value, text, alwaysOctal, entry);
-            parsed = new Parsed(text, alwaysOctal, entry.get(PathField.MODE, 0), type);
+            parsed = new Parsed(text, alwaysOctal, entry.get(EntryField.MODE, 0), type);
             latest = parsed;
         }
-        entry.set(PathField.MODE, parsed.mode);
+        entry.set(EntryField.MODE, parsed.mode);
         return parsed.type;
     }
 
     private @Nullable FileType parse(Object value, String text, boolean alwaysOctal, PathEntry entry) {
         Matcher symbolic = SYMBOLIC.matcher(text);
         if (symbolic.matches()) {
-            entry.set(PathField.MODE, bits(symbolic.group(2)));
+            entry.set(EntryField.MODE, bits(symbolic.group(2)));
             return typeOf(symbolic.group(1));
         }
         boolean written = !(value instanceof Number);
@@ -97,7 +99,7 @@ final class ModeValues {
         } else {
             mode = NumberValues.integer(value, 0, 0177777, false);
         }
-        entry.set(PathField.MODE, mode & PERMISSION_BITS);
+        entry.set(EntryField.MODE, mode & PERMISSION_BITS);
         int typeBits = (int) (mode >>> 12);
         FileType type = typeBits < 16 ? typeOf(String.valueOf("?pc?d?b?f?l?s???".charAt(typeBits))) : null;
         if (typeBits != 0 && type == null) {

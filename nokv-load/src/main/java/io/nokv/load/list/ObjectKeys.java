@@ -3,6 +3,9 @@ package io.nokv.load.list;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.load.input.Cells;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreePaths;
 import java.util.Arrays;
 import java.util.List;
 
@@ -25,8 +28,8 @@ public final class ObjectKeys {
         boolean marker = key.length == 0 || key[key.length - 1] == '/';
         entry.path = marker && key.length > 0 ? Arrays.copyOf(key, key.length - 1) : key;
         String problem = key.length == 0 ? null : TreePaths.problem(entry.path);
-        if (problem == null && marker && entry.get(PathField.SIZE, 0) > 0) {
-            problem = "it ends with a slash, but the object has " + entry.get(PathField.SIZE, 0) + " bytes";
+        if (problem == null && marker && entry.get(EntryField.SIZE, 0) > 0) {
+            problem = "it ends with a slash, but the object has " + entry.get(EntryField.SIZE, 0) + " bytes";
         }
         if (problem != null) {
             throw new InvalidValue(Rejection.Kind.INVALID_PATH,
@@ -36,7 +39,7 @@ public final class ObjectKeys {
             entry.type = FileType.DIRECTORY;
             entry.xattrs = List.of();
             entry.content = null;
-            entry.clear(PathField.MTIME);
+            entry.clear(EntryField.MTIME);
         } else if (entry.type == null) {
             entry.type = FileType.FILE;
         }

@@ -1,6 +1,7 @@
 package io.nokv.load.list;
 
 import io.nokv.load.input.KnownColumns;
+import io.nokv.load.tree.EntryField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,6 +67,11 @@ public enum PathField {
     /** Returns the field that a column name stands for, or null. */
     static @Nullable PathField of(String column) {
         return BY_ALIAS.get(KnownColumns.normalize(column));
+    }
+
+    /** Returns the field of an entry that has the same name. */
+    EntryField number() {
+        return EntryField.valueOf(name());
     }
 
     String label() {

@@ -2,8 +2,11 @@ package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.InputException;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreeSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +20,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** A list of paths of any size. Add entries in any order, call {@link #check}, and then read them in tree order. */
-public final class PathList implements AutoCloseable {
+public final class PathList implements TreeSource, AutoCloseable {
     /** The default size of the sort buffer. A list with inode numbers uses two. */
     public static final int SORT_BYTES = 32 << 20;
 
@@ -64,9 +67,9 @@ public final class PathList implements AutoCloseable {
 
     private void sort(PathEntry entry) {
         buffer.reset();
-        entry.encodeKey(buffer);
+        EntryCodec.encodeKey(entry, buffer);
         int keyLength = buffer.size();
-        entry.encodeFields(buffer);
+        EntryCodec.encodeFields(entry, buffer);
         checksum.update(buffer.array(), 0, buffer.size());
         byPath.add(buffer.array(), keyLength, buffer.size());
     }
@@ -125,6 +128,7 @@ public final class PathList implements AutoCloseable {
     }
 
     /** Returns the file and line of an entry, or an empty string if it has none. */
+    @Override
     public String place(PathEntry entry) {
         return entry.line == 0 ? "" : sources.get(entry.source) + entry.line;
     }
@@ -148,8 +152,28 @@ public final class PathList implements AutoCloseable {
         attributeColumns.add(name);
     }
 
-    public Set<XattrName> attributeColumns() {
+    @Override
+    public Set<XattrName> managedXattrs() {
         return attributeColumns;
+    }
+
+    @Override
+    public synchronized void conflict(PathEntry entry, String cause) {
+        reject(entry, cause + "; pass --delete to replace it");
+    }
+
+    /** Keeps a stored location if the list gives only a checksum. The list then describes the object that is now at that location. */
+    @Override
+    public void adjustContent(PathEntry entry, Content stored) {
+        if (stored.kind() == Content.Kind.LOCATION && entry.content != null
+                && entry.content.kind() == Content.Kind.NONE && !entry.content.checksum().isEmpty()) {
+            entry.content = Content.ofLocation(0, stored.location()).withChecksum(entry.content.checksum());
+        }
+    }
+
+    @Override
+    public Deletion deletion() {
+        return Deletion.TRASH_DIRECTORIES;
     }
 
     void setHasAllXattrs() {

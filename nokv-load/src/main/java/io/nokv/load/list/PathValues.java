@@ -7,6 +7,8 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.load.input.Cells;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreePaths;
 import java.net.URLDecoder;
 import java.util.List;
 import java.util.Map;

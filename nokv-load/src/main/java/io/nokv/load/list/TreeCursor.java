@@ -2,6 +2,8 @@ package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreePaths;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -31,7 +33,7 @@ final class TreeCursor {
     }
 
     private @Nullable PathEntry read() {
-        return sorted.next() ? PathEntry.decode(sorted.key(), new ByteReader(sorted.value())) : null;
+        return sorted.next() ? EntryCodec.decode(sorted.key(), new ByteReader(sorted.value())) : null;
     }
 
     @Nullable
@@ -43,7 +45,8 @@ final class TreeCursor {
                 entry = choose(entry, ahead);
                 ahead = read();
             }
-            if (entry.isDirectory() || ahead == null || ahead.mount != entry.mount || !ahead.isBelow(entry.path)) {
+            if (entry.isDirectory() || ahead == null || ahead.mount != entry.mount
+                    || !TreePaths.isBelow(ahead.path, entry.path)) {
                 return entry;
             }
             if (entry.type == null && entry.linkTo == null) {

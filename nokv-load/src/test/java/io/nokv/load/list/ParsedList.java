@@ -7,6 +7,8 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
 import io.nokv.load.input.InputOptions;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,9 +52,9 @@ record ParsedList(List<String> entries, List<String> errors, List<String> notice
     private static String show(PathEntry entry) {
         StringBuilder text = new StringBuilder(entry.shownPath());
         text.append(entry.type == null ? "" : " " + entry.type);
-        text.append(entry.has(PathField.SIZE) ? " " + entry.get(PathField.SIZE, 0) : "");
-        text.append(entry.has(PathField.MODE) ? " 0" + Long.toOctalString(entry.get(PathField.MODE, 0)) : "");
-        text.append(entry.has(PathField.MTIME) ? " " + Instant.EPOCH.plusNanos(entry.get(PathField.MTIME, 0)) : "");
+        text.append(entry.has(EntryField.SIZE) ? " " + entry.get(EntryField.SIZE, 0) : "");
+        text.append(entry.has(EntryField.MODE) ? " 0" + Long.toOctalString(entry.get(EntryField.MODE, 0)) : "");
+        text.append(entry.has(EntryField.MTIME) ? " " + Instant.EPOCH.plusNanos(entry.get(EntryField.MTIME, 0)) : "");
         text.append(entry.target == null ? "" : " -> " + NameEscapes.escape(entry.target));
         text.append(entry.linkTo == null ? "" : " = /" + NameEscapes.escape(entry.linkTo));
         entry.xattrs.forEach(xattr -> text.append(' ').append(xattr));

@@ -1,7 +1,10 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
 import io.nokv.load.input.InputFormat;
@@ -10,15 +13,19 @@ import io.nokv.load.input.RowSource;
 import io.nokv.load.list.ListReader;
 import io.nokv.load.list.PathList;
 import io.nokv.load.list.Rejection;
-import io.nokv.load.list.TreePaths;
+import io.nokv.load.tree.TreeInserter;
+import io.nokv.load.tree.TreePaths;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.parse.CopyStatement;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -159,13 +166,33 @@ final class CopyPathList implements CopyReceiver {
                         + "; use IGNORE 'last' to copy it as it is");
             }
             reader.finish();
-            ListInserter.insert(list, txn, prefix, nowMillis * 1_000_000, tick);
+            list.mounts().forEach(listed -> insert(list, listed, txn, tick, nowMillis));
             list.notices().forEach(notices);
             return list.size();
         } catch (InputException e) {
             throw CopySpool.failure(e);
         } catch (IOException e) {
             throw CopySpool.failure(e);
+        }
+    }
+
+    private void insert(PathList list, String listed, NamespaceTxn txn, Runnable tick, long nowMillis) {
+        SelectedPaths paths = SelectedPaths.in(txn);
+        TreeInserter inserter = new TreeInserter(txn, listed, prefix, list, (path, followLast) -> {
+            Entry found = paths.lookup(new NamespacePath(listed, "/" + NameEscapes.escape(path)), txn, followLast);
+            paths.add(listed, List.of(found.inode()));
+            return found;
+        }, nowMillis * 1_000_000);
+        try {
+            list.read(listed, entry -> {
+                tick.run();
+                inserter.accept(entry);
+            });
+            inserter.finish();
+        } catch (NamespaceException e) {
+            throw e.reason() == Reason.TOO_LARGE
+                    ? new NamespaceException(e.reason(), e.getMessage() + "; use nokv load", e)
+                    : e;
         }
     }
 

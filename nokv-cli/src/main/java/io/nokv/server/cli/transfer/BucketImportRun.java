@@ -1,12 +1,12 @@
 package io.nokv.server.cli.transfer;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.load.bucket.BucketImport;
+import io.nokv.load.bucket.S3Address;
+import io.nokv.load.tree.LoadCounters;
+import io.nokv.load.tree.LoadOptions;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.load.LoadCounters;
-import io.nokv.server.load.LoadOptions;
-import io.nokv.server.s3.BucketImport;
-import io.nokv.server.s3.S3Address;
 import java.util.Locale;
 
 /** One run of {@code nokv import s3://...}, with its progress and its summary. */

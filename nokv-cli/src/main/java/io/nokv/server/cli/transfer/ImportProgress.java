@@ -1,8 +1,8 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.load.directory.SourceCount;
+import io.nokv.load.directory.TreeImport;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.imports.SourceCount;
-import io.nokv.server.imports.TreeImport;
 
 /** Shows the progress of the import of a directory tree until it is closed. */
 final class ImportProgress implements AutoCloseable {

@@ -1,9 +1,9 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.load.directory.ImportReport;
 import io.nokv.server.cli.support.HeapPeak;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.imports.ImportReport;
 import io.nokv.sqlline.ControlCharacters;
 import java.util.Locale;
 

@@ -1,10 +1,10 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.load.tree.LoadCounters;
+import io.nokv.load.tree.LoadOptions;
 import io.nokv.server.cli.support.HeapPeak;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.load.LoadCounters;
-import io.nokv.server.load.LoadOptions;
 import io.nokv.sqlline.ControlCharacters;
 import java.util.Locale;
 

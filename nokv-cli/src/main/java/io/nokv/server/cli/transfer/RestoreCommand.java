@@ -12,7 +12,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.ClusterRestore;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.load.SubtreeCopy;
+import io.nokv.server.trees.SubtreeCopy;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;

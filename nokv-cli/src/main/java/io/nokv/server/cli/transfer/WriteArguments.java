@@ -2,9 +2,9 @@ package io.nokv.server.cli.transfer;
 
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.LocalFile;
+import io.nokv.load.tree.LoadOptions;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.load.LoadOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -37,6 +37,11 @@ public final class WireErrors {
     private static final Metadata.Key<String> PLAIN_RETRYABLE = Metadata.Key.of("nokv-retryable",
             Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> STEP = Metadata.Key.of("nokv-step", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Servers before release 0.4.0 have no field for the step. Their protocol puts it at the start of the message. */
+    private static final Pattern LEGACY_STEP = Pattern.compile("step (\\d{1,9}): ");
+
     /** What {@link StatusProto} reads and writes, which makes a throwable for it. */
     private static final Metadata.Key<com.google.rpc.Status> DETAILS = Metadata.Key.of("grpc-status-details-bin",
             ProtoUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
@@ -100,6 +105,37 @@ public final class WireErrors {
     public static PipelineError error(Reason reason, String message) {
         return PipelineError.newBuilder().setCode(code(reason).value()).setReason(reason.name())
                 .setMessage(bounded(message)).setRetryable(reason.retryable()).build();
+    }
+
+    /** Returns the trailers of a call that failed at a step, or at none for -1. */
+    public static Metadata trailers(Reason reason, String message, int step) {
+        Metadata trailers = trailers(reason, message);
+        if (step >= 0) {
+            trailers.put(STEP, Integer.toString(step));
+        }
+        return trailers;
+    }
+
+    /** Returns the error of a pipelined call that failed at a step, or at none for -1. */
+    public static PipelineError error(Reason reason, String message, int step) {
+        PipelineError error = error(reason, message);
+        return step < 0 ? error : error.toBuilder().setStep(step).build();
+    }
+
+    /** Returns the index of the failed step, or -1. */
+    public static int step(PipelineError error) {
+        return error.hasStep() ? error.getStep() : legacyStep(error.getMessage());
+    }
+
+    /** Returns the index of the step at which the call with these trailers and this message failed, or -1. */
+    public static int step(Metadata trailers, String message) {
+        String step = trailers.get(STEP);
+        return step != null && step.matches("\\d{1,9}") ? Integer.parseInt(step) : legacyStep(message);
+    }
+
+    private static int legacyStep(String message) {
+        Matcher step = LEGACY_STEP.matcher(message);
+        return step.lookingAt() ? Integer.parseInt(step.group(1)) : -1;
     }
 
     /** {@link #refusal(PipelineError)} to throw. */

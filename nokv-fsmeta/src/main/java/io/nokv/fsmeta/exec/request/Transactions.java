@@ -271,7 +271,7 @@ public final class Transactions {
             if (steps == 1) {
                 throw e;
             }
-            throw new NamespaceException(e.reason(), "step " + before.size() + ": " + e.getMessage(), e);
+            throw e.inStep(before.size());
         }
     }
 

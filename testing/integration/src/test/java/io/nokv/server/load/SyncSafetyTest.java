@@ -4,23 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Extent;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.load.list.PathEntry;
-import io.nokv.load.list.PathList;
+import io.nokv.load.tree.FileContents;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.server.trees.FileContents;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,26 +130,6 @@ class SyncSafetyTest {
         assertEquals(List.of(), names(Namespace.ROOT_INODE));
         assertEquals(2, names(Namespace.TRASH_INODE).size());
         assertEquals(13, namespace.getAttr(mount, file, 0).size() + namespace.getAttr(mount, nested, 0).size());
-    }
-
-    @Test
-    void aFailedLoadKeepsWhatAnotherClientHasCreatedInTheRoot() {
-        namespace.registerMount(mount);
-        try (PathList list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, _ -> {})) {
-            PathEntry entry = new PathEntry();
-            entry.path = "a/listed".getBytes(UTF_8);
-            list.add(mount, entry);
-            list.check();
-            TargetDirectory target = TargetDirectory.fresh(namespace, mount, new byte[]{'/'}, "load", false);
-            try (TreeMerge merge = new TreeMerge(namespace, target, LoadOptions.DEFAULTS, list, new LoadCounters())) {
-                list.read(mount, merge);
-                merge.finish();
-            }
-            namespace.apply(new Mutation.Create(mount, Namespace.ROOT_INODE, FileName.of("other"), NewInode.file(0644)),
-                    null);
-            target.abandon(new IllegalStateException("the load failed"), list, mount);
-        }
-        assertEquals(List.of("other"), names(Namespace.ROOT_INODE));
     }
 
     @Test

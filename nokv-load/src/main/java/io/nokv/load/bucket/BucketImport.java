@@ -1,0 +1,177 @@
+package io.nokv.load.bucket;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.load.input.InputException;
+import io.nokv.load.list.ObjectKeys;
+import io.nokv.load.list.PathList;
+import io.nokv.load.list.Rejection;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.LoadCounters;
+import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TargetDirectory;
+import io.nokv.load.tree.TreeWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a directory match the objects below a prefix. The listing is written in chunks, and after each one the last key is stored as a
+ * checkpoint, from which the same command continues. An import that deletes needs the whole listing, and writes it as one chunk.
+ */
+public final class BucketImport {
+    private static final XattrName ETAG = XattrName.of("user.etag");
+    private static final XattrName STORAGE_CLASS = XattrName.of("user.storage_class");
+    private static final int BATCHES_PER_CHUNK = 100;
+
+    private final BucketListing s3;
+    private final S3Address source;
+    private final Namespace namespace;
+    private final LoadOptions options;
+    private final LoadCounters counters;
+    private final TemporarySpace scratch;
+    private final Consumer<Rejection> rejects;
+    private final Consumer<String> notices;
+
+    private long rejected;
+    private byte[] previous = new byte[0];
+    /** The earliest key that a later one may need as a directory: "a" while "a-b" and "a/c" are listed. */
+    private byte[] openFile = new byte[0];
+    private boolean sorted = true;
+
+    public BucketImport(BucketListing s3, S3Address source, Namespace namespace, LoadOptions options,
+            LoadCounters counters, TemporarySpace scratch, Consumer<Rejection> rejects, Consumer<String> notices) {
+        this.s3 = s3;
+        this.source = source.asFolder();
+        this.namespace = namespace;
+        this.options = options;
+        this.counters = counters;
+        this.scratch = scratch;
+        this.rejects = rejects;
+        this.notices = notices;
+    }
+
+    /** Runs the import, and returns the number of keys that were rejected, including those before the checkpoint. */
+    public long run(String mount, byte[] path) {
+        String startAfter = checkpoint(TargetDirectory.existing(namespace, mount, path, true).progress());
+        BucketListing.Page page = s3.list(source, startAfter, null);
+        if (startAfter == null && page.items().isEmpty() && page.nextToken() == null && !source.key().isEmpty()) {
+            throw new InputException("there is no object below " + source + "; check the prefix");
+        }
+        TargetDirectory target = TargetDirectory.existing(namespace, mount, path, options.dryRun());
+        PathList chunk = newChunk();
+        try {
+            while (true) {
+                for (BucketListing.Item object : page.items()) {
+                    byte[] key = relativeKey(object);
+                    if (mayCutBefore(key) && chunk.size() >= (long) BATCHES_PER_CHUNK * options.batch()) {
+                        write(chunk, target, mount);
+                        target.setProgress(
+                                checkpointPrefix() + rejected + "\n" + source.key() + new String(previous, UTF_8));
+                        chunk = newChunk();
+                    }
+                    previous = key;
+                    ObjectKeys.add(chunk, mount, key, entry(object));
+                    counters.read.increment();
+                }
+                String token = page.nextToken();
+                if (token == null) {
+                    break;
+                }
+                page = s3.list(source, null, token);
+            }
+            write(chunk, target, mount);
+        } finally {
+            chunk.close();
+        }
+        target.publish(null);
+        return rejected;
+    }
+
+    private String checkpointPrefix() {
+        return "import " + source + "\n";
+    }
+
+    /** Returns the last key that an interrupted import of the same source has written, or null. */
+    private @Nullable String checkpoint(@Nullable String progress) {
+        if (progress == null || !progress.startsWith(checkpointPrefix()) || options.delete()) {
+            return null;
+        }
+        String[] parts = progress.substring(checkpointPrefix().length()).split("\n", 2);
+        if (parts.length != 2 || !parts[0].matches("\\d{1,18}")) {
+            return null;
+        }
+        rejected = Long.parseLong(parts[0]);
+        notices.accept("resuming an interrupted import after the key " + parts[1]
+                + (rejected == 0 ? "" : "; it had rejected " + rejected + " keys"));
+        return parts[1];
+    }
+
+    private byte[] relativeKey(BucketListing.Item object) {
+        if (!object.key().startsWith(source.key())) {
+            throw new InputException(
+                    "the S3 server's listing of " + source + " contains the key " + object.key()
+                            + ", which is outside the requested prefix");
+        }
+        return object.key().substring(source.key().length()).getBytes(UTF_8);
+    }
+
+    /** A chunk must not end between a file and a key below it, because their conflict is found within one chunk. */
+    private boolean mayCutBefore(byte[] key) {
+        sorted &= Arrays.compareUnsigned(previous, key) <= 0;
+        int length = openFile.length;
+        if (length > 0 && key.length > length && (key[length] & 0xFF) <= '/'
+                && Arrays.equals(key, 0, length, openFile, 0, length)) {
+            return false;
+        }
+        openFile = key;
+        return sorted && !options.delete() && !options.dryRun();
+    }
+
+    private PathEntry entry(BucketListing.Item object) {
+        PathEntry entry = new PathEntry();
+        if (object.size() != null) {
+            entry.set(EntryField.SIZE, object.size());
+        }
+        if (object.lastModified() != null) {
+            entry.set(EntryField.MTIME, Instant.EPOCH.until(object.lastModified(), ChronoUnit.NANOS));
+        }
+        List<Xattr> xattrs = new ArrayList<>();
+        if (object.etag() != null) {
+            // An S3 Inventory has the ETag without quotes.
+            xattrs.add(new Xattr(ETAG, object.etag().replace("\"", "").getBytes(UTF_8)));
+        }
+        if (object.storageClass() != null) {
+            xattrs.add(new Xattr(STORAGE_CLASS, object.storageClass().getBytes(UTF_8)));
+        }
+        entry.xattrs = xattrs;
+        entry.content = Content.ofLocation(0, "s3://" + source.bucket() + "/" + object.key())
+                .withChecksum(object.etag() == null ? "" : object.etag().replace("\"", ""));
+        return entry;
+    }
+
+    private PathList newChunk() {
+        return new PathList(scratch, PathList.SORT_BYTES, rejection -> {
+            rejected++;
+            rejects.accept(rejection);
+        });
+    }
+
+    private void write(PathList chunk, TargetDirectory target, String mount) {
+        try (chunk; TreeWriter writer = new TreeWriter(namespace, target, options, chunk, counters)) {
+            chunk.check();
+            chunk.read(mount, writer);
+            writer.finish();
+        }
+    }
+}

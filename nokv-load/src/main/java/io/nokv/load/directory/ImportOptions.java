@@ -1,0 +1,65 @@
+package io.nokv.load.directory;
+
+import io.nokv.load.posix.FileStatus;
+import java.util.Set;
+
+/**
+ * What to import and how.
+ *
+ * @param source path of a directory, as the operating system takes it
+ * @param mount registered when it does not exist
+ * @param target path of the directory in the mount that takes the source's entries; made when it does not exist
+ * @param oneFileSystem leaves out what lies below mount points inside the source
+ * @param excluded directories that are left out with everything below
+ * @param stepsPerTransaction 1 to 5,000
+ * @param inFlight transactions on their way at once, at least 1
+ * @param delete removes what the source does not have
+ * @param dryRun changes nothing and reports what would be done
+ * @param xattrs brings extended attributes along
+ * @param locations whether each file gets its path in the source as a file:// location
+ */
+public record ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
+        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations) {
+    /** Which file it is, on this machine. */
+    public record FileId(long device, long inode) {
+        public static FileId of(FileStatus status) {
+            return new FileId(status.device(), status.inode());
+        }
+    }
+
+    public ImportOptions {
+        if (stepsPerTransaction < 1 || stepsPerTransaction > 5_000) {
+            throw new IllegalArgumentException(
+                    "the number of steps per transaction must be between 1 and 5000, not " + stepsPerTransaction);
+        }
+        if (inFlight < 1) {
+            throw new IllegalArgumentException("invalid number of concurrent transactions for the import: " + inFlight);
+        }
+    }
+
+    /** Brings entries and deletes none. */
+    public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
+            int stepsPerTransaction, int inFlight) {
+        this(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, false, false, false, false);
+    }
+
+    public ImportOptions withDelete(boolean value) {
+        return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, value,
+                dryRun, xattrs, locations);
+    }
+
+    public ImportOptions withDryRun(boolean value) {
+        return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
+                value, xattrs, locations);
+    }
+
+    public ImportOptions withXattrs(boolean value) {
+        return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
+                dryRun, value, locations);
+    }
+
+    /** The whole of {@code source} into the root of {@code mount}. */
+    public static ImportOptions of(byte[] source, String mount) {
+        return new ImportOptions(source, mount, new byte[]{'/'}, false, Set.of(), 1_000, 4);
+    }
+}

@@ -1,0 +1,103 @@
+package io.nokv.load.directory;
+
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.LoadCounters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The counts and warnings of an import's source. Entries are counted by the reading thread, and failures by any thread. */
+final class Tally {
+    private final AtomicLong entries = new AtomicLong();
+    private volatile byte[] directory = new byte[0];
+    private long directories;
+    private long files;
+    private long symlinks;
+    private long special;
+    private long links;
+    private long bytes;
+    private long excluded;
+    private long vanished;
+    private long failed;
+    private boolean keepsEntries;
+    private final List<String> warnings = new ArrayList<>();
+
+    long entries() {
+        return entries.get();
+    }
+
+    /** Returns the directory that was entered last, or an empty string before the first. */
+    String directory() {
+        return NameEscapes.escape(directory);
+    }
+
+    void at(byte[] path) {
+        directory = path;
+    }
+
+    void entry(FileStatus status, boolean furtherName) {
+        entries.incrementAndGet();
+        switch (status.type()) {
+            case FILE -> files++;
+            case DIRECTORY -> directories++;
+            case SYMLINK -> symlinks++;
+            case FIFO, SOCKET, CHAR_DEVICE, BLOCK_DEVICE -> special++;
+        }
+        if (furtherName) {
+            links++;
+        } else {
+            bytes += status.size();
+        }
+    }
+
+    void bytes(long size) {
+        bytes += size;
+    }
+
+    void excluded() {
+        excluded++;
+    }
+
+    /** Counts an entry that has disappeared or cannot be read. */
+    synchronized void note(PosixException e) {
+        if (e.vanished()) {
+            vanished++;
+            warn("disappeared during the import: " + e.getMessage());
+        } else {
+            failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    synchronized void failed(String message) {
+        failed++;
+        warn(message);
+    }
+
+    /** Returns false after a failure, and warns once that entries are kept for that reason. */
+    synchronized boolean confirmDeletion() {
+        if (failed > 0 && !keepsEntries) {
+            keepsEntries = true;
+            warn("no more entries will be deleted after this failure");
+        }
+        return failed == 0;
+    }
+
+    private void warn(String message) {
+        if (warnings.size() < ImportReport.MAX_WARNINGS) {
+            warnings.add(message);
+        }
+    }
+
+    synchronized ImportReport report(LoadCounters written, long elapsedNanos) {
+        if (written.trashed.sum() > 0) {
+            warn("the source is empty, so the entries were moved to the trash; if its file system is not mounted, "
+                    + "get them back with nokv trash restore");
+        }
+        return new ImportReport(entries.get(), directories, files, symlinks, special, links, bytes,
+                written.created.sum(),
+                written.updated.sum(), written.deleted.sum(), written.unchanged.sum(), vanished, failed, excluded,
+                written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions());
+    }
+}

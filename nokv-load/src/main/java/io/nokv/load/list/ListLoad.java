@@ -1,0 +1,112 @@
+package io.nokv.load.list;
+
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.load.input.InputException;
+import io.nokv.load.tree.LoadCounters;
+import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TargetDirectory;
+import io.nokv.load.tree.TreeWriter;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a checked list into a namespace, one mount after the other. */
+public final class ListLoad {
+    private final Namespace namespace;
+    private final LoadOptions options;
+    private final LoadCounters counters;
+    private final Consumer<String> notices;
+    private boolean isFormatGuessed;
+
+    public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
+        this.notices = notices;
+        this.namespace = namespace;
+        this.options = options;
+        this.counters = counters;
+    }
+
+    /** Declares whether the format of the list was detected. Such a list deletes nothing unless it names an existing entry. */
+    public ListLoad withGuessedFormat(boolean guessed) {
+        isFormatGuessed = guessed;
+        return this;
+    }
+
+    /**
+     * Writes the list. If a mount fails, the mounts before it stay loaded.
+     *
+     * @param mount receives the entries of a list with one mount; null for the mounts that the list names
+     * @param defaultMount the mount of an empty list
+     * @param path the directory that corresponds to the top of the list
+     */
+    public void run(PathList list, @Nullable String mount, String defaultMount, byte[] path) {
+        List<String> mounts = list.mounts().isEmpty() && options.delete() ? List.of(defaultMount) : list.mounts();
+        if (mounts.size() > 1 && (mount != null || path.length > 1)) {
+            throw new InputException("the file contains several mounts (" + mounts.get(0) + ", " + mounts.get(1)
+                    + "), which cannot be loaded into a single mount or directory");
+        }
+        LoadOptions effective = options;
+        if (options.delete() && list.hasUnreadRows()) {
+            notices.accept("nothing is deleted, because rejected rows may name entries that exist; correct those"
+                    + " rows and repeat the load with --delete");
+            effective = options.withoutDelete();
+        }
+        if (effective.delete() && isFormatGuessed && list.size() > 0) {
+            mounts.forEach(listed -> requireMatch(list, listed, mount == null ? listed : mount, path));
+        }
+        for (String listed : mounts) {
+            TargetDirectory target = target(mount == null ? listed : mount, path, list);
+            try {
+                try (TreeWriter writer = new TreeWriter(namespace, target, effective, list, counters)) {
+                    boolean hasAllXattrs = effective.delete() && list.hasAllXattrs();
+                    list.read(listed, entry -> {
+                        entry.hasAllXattrs = hasAllXattrs;
+                        writer.accept(entry);
+                    });
+                    target.publish(writer.finish());
+                }
+            } catch (RuntimeException e) {
+                if (!options.sync()) {
+                    target.abandon(e, visitor -> list.scan(listed, visitor));
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** Fails if the list would delete entries although it names no existing entry. It runs a dry run up to the first match. */
+    private void requireMatch(PathList list, String listed, String mount, byte[] path) {
+        LoadCounters trial = new LoadCounters();
+        PathEntry[] example = new PathEntry[1];
+        TargetDirectory target = TargetDirectory.existing(namespace, mount, path, true);
+        try (TreeWriter writer = new TreeWriter(namespace, target,
+                new LoadOptions(true, true, true, options.batch(), options.inFlight()), list, trial)) {
+            list.scan(listed, entry -> {
+                example[0] = entry;
+                writer.accept(entry);
+                return trial.matched.sum() == 0;
+            });
+            if (trial.matched.sum() == 0) {
+                writer.finish();
+            }
+        }
+        if (trial.matched.sum() == 0 && trial.deleted.sum() > 0) {
+            throw new InputException("nothing was changed: --delete would remove " + trial.deleted.sum()
+                    + " entries from mount " + mount + ", and the list names none of the existing entries, so its"
+                    + " format may have been detected wrongly. One path was read as \"" + example[0].shownPath()
+                    + "\". If that is right, pass --format to confirm the format");
+        }
+    }
+
+    private TargetDirectory target(String mount, byte[] path, PathList list) {
+        if (options.sync()) {
+            return TargetDirectory.existing(namespace, mount, path, options.dryRun());
+        }
+        TargetDirectory target = TargetDirectory.fresh(namespace, mount, path, "load " + list.fingerprint(),
+                options.dryRun());
+        if (target.isResumed()) {
+            notices.accept("resuming an interrupted load into the mount " + mount);
+        }
+        return target;
+    }
+}

@@ -1,0 +1,187 @@
+package io.nokv.load.tree;
+
+import static java.util.Objects.requireNonNull;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Xattr;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Finds or creates directories before their entries are written, and sets their attributes afterwards. */
+final class DirectoryWrites {
+    private static final int PAGE = 1_000;
+    private static final int MAX_READ_AHEAD_NAMES = 200;
+
+    private final WriteContext context;
+    private final Map<Long, Quota> storedQuotas = new HashMap<>();
+    private final List<Directory> changedQuotas = new ArrayList<>();
+
+    DirectoryWrites(WriteContext context, Directory top) {
+        this.context = context;
+        if (top.stored != null) {
+            context.namespace().quotas(context.mount()).forEach(quota -> storedQuotas.put(quota.scope(), quota));
+        }
+    }
+
+    /** Gives each directory its inode. The directories are in depth-first order, and their other ancestors have inodes already. */
+    void resolve(List<Directory> directories) {
+        Map<Integer, List<Directory>> levels = new TreeMap<>();
+        directories
+                .forEach(directory -> levels.computeIfAbsent(directory.depth, _ -> new ArrayList<>()).add(directory));
+        Map<Directory, Entry> replaced = new HashMap<>();
+        for (List<Directory> level : levels.values()) {
+            Map<Directory, List<Directory>> byParent = new LinkedHashMap<>();
+            level.forEach(
+                    child -> byParent.computeIfAbsent(requireNonNull(child.parent), _ -> new ArrayList<>()).add(child));
+            byParent.forEach((parent, children) -> lookUp(parent, children, replaced));
+            readAhead(level);
+        }
+        EntryPlanner planner = context.newPlanner();
+        for (Directory directory : directories) {
+            if (directory.stored == null && directory.blockedBy == null) {
+                create(directory, replaced.get(directory), planner);
+            } else if (directory.blockedBy != null && directory.entry != null) {
+                context.source().conflict(directory.entry, FileWrites.blocked(directory.entry, directory.blockedBy));
+            }
+        }
+        planner.batch.commit();
+    }
+
+    /** Lists many small directories with each call. It stops if they are much larger than in the source, where lookups cost less. */
+    private void readAhead(List<Directory> level) {
+        List<Directory> small = level.stream()
+                .filter(directory -> !directory.empty && directory.closed && directory.names <= MAX_READ_AHEAD_NAMES)
+                .toList();
+        long remaining = 2 * small.stream().mapToLong(directory -> directory.names + 1).sum();
+        for (int done = 0; done < small.size() && remaining > 0;) {
+            List<DirPage> pages;
+            try {
+                pages = context.namespace().batchReadDir(context.mount(),
+                        small.stream().skip(done).limit(PAGE).map(directory -> directory.inode).toList(), PAGE, 0);
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.PERMISSION_DENIED) {
+                    throw e;
+                }
+                // Lookups need only the permission to search a directory.
+                return;
+            }
+            for (DirPage page : pages) {
+                Directory directory = small.get(done++);
+                remaining -= page == null ? 0 : page.entries().size();
+                if (page != null && page.next() == null) {
+                    Map<FileName, Entry> listing = new LinkedHashMap<>();
+                    page.entries().forEach(entry -> listing.put(entry.name(), entry));
+                    directory.listing = listing;
+                }
+            }
+        }
+    }
+
+    private void lookUp(Directory parent, List<Directory> children, Map<Directory, Entry> replaced) {
+        List<@Nullable Entry> found = context.lookUp(parent,
+                children.stream().map(child -> TreePaths.lastName(child.path)).toList());
+        for (int i = 0; i < children.size(); i++) {
+            Directory child = children.get(i);
+            Entry stored = found.get(i);
+            child.blockedBy = parent.blockedBy;
+            child.empty = stored == null || !stored.attributes().isDirectory();
+            if (stored == null) {
+                continue;
+            }
+            if (child.entry != null) {
+                context.counters().matched.increment();
+            }
+            if (stored.attributes().isDirectory()) {
+                child.inode = stored.inode();
+                child.stored = stored.attributes();
+            } else if (context.options().delete() || context.source().replacesFilesByDirectories()) {
+                replaced.put(child, stored);
+            } else {
+                child.blockedBy = "/" + NameEscapes.escape(child.path);
+            }
+        }
+    }
+
+    private void create(Directory directory, @Nullable Entry replaced, EntryPlanner planner) {
+        if (replaced != null) {
+            Directory parent = requireNonNull(directory.parent);
+            context.shared().unlinked(replaced.attributes());
+            planner.unlink(parent, replaced.name(), directory.entry);
+            if (!context.source().replacesFilesByDirectories()) {
+                context.counters().deleted.increment();
+                context.counters().addDeletion(parent.pathOf(replaced.name()));
+            }
+        }
+        planner.createDirectory(directory, directory.entry);
+        planner.batch.endEntry();
+        context.counters().created.increment();
+    }
+
+    /** Sets the attributes of directories whose entries are all written. */
+    void complete(List<Directory> directories) {
+        EntryPlanner planner = context.newPlanner();
+        Map<Long, List<Xattr>> xattrs = context.readXattrs(directories.stream()
+                .filter(directory -> directory.stored != null && directory.entry != null
+                        && context.comparesXattrs(directory.entry))
+                .map(directory -> directory.inode).toList());
+        for (Directory directory : directories) {
+            if (directory.entry != null && directory.blockedBy == null) {
+                complete(directory, directory.entry, xattrs.getOrDefault(directory.inode, List.of()), planner);
+                planner.batch.endEntry();
+            }
+        }
+        planner.batch.commit();
+    }
+
+    private void complete(Directory directory, PathEntry entry, List<Xattr> xattrs, EntryPlanner planner) {
+        Attributes stored = directory.stored;
+        boolean isTop = directory.parent == null;
+        boolean differs = stored != null && (planner.writeXattrs(directory.inode, entry, xattrs)
+                || EntryPlanner.differs(entry, stored) || context.hasOtherCtime(entry, stored));
+        if (stored == null) {
+            planner.completeNew(directory, entry);
+        } else if (differs || (isTop && !context.options().sync())) {
+            // Without --sync, an unchanged mtime does not show that the other times are set.
+            planner.setAttributes(directory.inode, entry);
+        } else if (directory.changed) {
+            planner.restoreTimes(directory.inode, entry);
+        }
+        if (limit(directory, EntryField.LIMIT_BYTES) != storedLimit(directory, EntryField.LIMIT_BYTES)
+                || limit(directory, EntryField.LIMIT_INODES) != storedLimit(directory, EntryField.LIMIT_INODES)) {
+            changedQuotas.add(directory);
+            differs = true;
+        }
+        if (stored != null && !isTop) {
+            (differs ? context.counters().updated : context.counters().unchanged).increment();
+        }
+    }
+
+    private long storedLimit(Directory directory, EntryField field) {
+        Quota quota = storedQuotas.get(directory.inode);
+        return quota == null ? 0 : field == EntryField.LIMIT_BYTES ? quota.limitBytes() : quota.limitInodes();
+    }
+
+    private long limit(Directory directory, EntryField field) {
+        return requireNonNull(directory.entry).get(field, storedLimit(directory, field));
+    }
+
+    /** Sets the quotas. They come last, because a directory may use more than its quota. */
+    void setQuotas() {
+        for (Directory directory : context.options().dryRun() ? List.<Directory>of() : changedQuotas) {
+            context.namespace().setQuota(context.mount(), directory.inode, limit(directory, EntryField.LIMIT_BYTES),
+                    limit(directory, EntryField.LIMIT_INODES));
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.nokv.load.tree;
+
+/** The numeric fields that a {@link PathEntry} can give. Times are nanoseconds since 1970. */
+public enum EntryField {
+    SIZE,
+    MODE,
+    UID,
+    GID,
+    RDEV,
+    ATIME,
+    MTIME,
+    CTIME,
+    /** The number of the file in the source. An entry with a nonzero number and no {@link PathEntry#linkTo} is a file of its own. */
+    INODE,
+    LINK_COUNT,
+    LIMIT_BYTES,
+    LIMIT_INODES
+}

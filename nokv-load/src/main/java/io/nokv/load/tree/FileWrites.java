@@ -1,0 +1,202 @@
+package io.nokv.load.tree;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.load.tree.Directory.Child;
+import io.nokv.load.tree.Directory.Segment;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A task that writes the files of some segments, whose directories exist. Tasks have disjoint names, so they run concurrently. */
+final class FileWrites implements Runnable {
+    private static final int PAGE = 1_000;
+
+    /** An entry whose name exists already. */
+    private record Match(Directory directory, PathEntry entry, Entry stored) {}
+
+    private final WriteContext context;
+    private final List<Segment> segments;
+    private final EntryPlanner planner;
+    private final Removal removal;
+    private final FileContents contents;
+    private final List<Match> matches = new ArrayList<>();
+
+    FileWrites(WriteContext context, List<Segment> segments) {
+        this.context = context;
+        this.segments = segments;
+        this.planner = context.newPlanner();
+        this.removal = new Removal(context);
+        this.contents = new FileContents(context.namespace(), context.mount(), 0);
+    }
+
+    @Override
+    public void run() {
+        List<List<@Nullable Entry>> stored = segments.stream().map(this::read).toList();
+        // Deletions come first, because they make room in a quota.
+        removal.flush();
+        for (int i = 0; i < segments.size(); i++) {
+            write(segments.get(i), stored.get(i));
+        }
+        removal.flush();
+        Map<Long, List<Xattr>> xattrs = context.readXattrs(matches.stream()
+                .filter(match -> context.comparesXattrs(match.entry)).map(match -> match.stored.inode()).toList());
+        contents.expect(matches.stream().filter(FileWrites::needsContent).map(Match::stored).toList());
+        for (Match match : matches) {
+            update(match, xattrs.getOrDefault(match.stored.inode(), List.of()));
+            planner.batch.endEntry();
+        }
+        planner.batch.commit();
+    }
+
+    /** Returns the stored entry of each name of the segment, and deletes the entries between these names if the directory is pruned. */
+    private List<@Nullable Entry> read(Segment segment) {
+        Directory directory = segment.directory();
+        return directory.empty || !directory.isPruned(context.options())
+                ? context.lookUp(directory, segment.children().stream().map(Child::name).toList())
+                : listAndPrune(segment);
+    }
+
+    private void write(Segment segment, List<@Nullable Entry> stored) {
+        List<Child> children = segment.children();
+        for (int i = 0; i < children.size(); i++) {
+            PathEntry entry = children.get(i).entry();
+            if (entry != null) {
+                if (stored.get(i) != null) {
+                    context.counters().matched.increment();
+                }
+                write(segment.directory(), children.get(i).name(), entry, stored.get(i));
+                planner.batch.endEntry();
+            }
+        }
+    }
+
+    /** Lists the segment's range of the directory, removes the names that the segment does not have, and returns the others. */
+    private List<@Nullable Entry> listAndPrune(Segment segment) {
+        Directory directory = segment.directory();
+        List<Child> children = segment.children();
+        List<@Nullable Entry> stored = new ArrayList<>(Collections.nCopies(children.size(), null));
+        int index = 0;
+        FileName after = segment.after();
+        do {
+            Iterable<Entry> entries;
+            if (directory.listing != null && after == null && segment.last()) {
+                entries = directory.listing.values();
+            } else {
+                DirPage page = context.namespace().readDirPlus(context.mount(), directory.inode, after,
+                        Math.clamp(children.size() + 1L, PAGE / 10, PAGE), 0);
+                entries = page.entries();
+                after = page.next();
+            }
+            for (Entry entry : entries) {
+                while (index < children.size() && children.get(index).name().compareTo(entry.name()) < 0) {
+                    index++;
+                }
+                if (index == children.size() && !segment.last()) {
+                    return stored;
+                }
+                if (index < children.size() && children.get(index).name().equals(entry.name())) {
+                    stored.set(index, entry);
+                } else {
+                    removal.prune(directory, entry);
+                }
+            }
+        } while (after != null);
+        return stored;
+    }
+
+    private void write(Directory directory, FileName name, PathEntry entry, @Nullable Entry stored) {
+        if (directory.blockedBy != null) {
+            context.source().conflict(entry, blocked(entry, directory.blockedBy));
+        } else if (stored == null) {
+            planner.create(directory, name, entry);
+            context.counters().created.increment();
+        } else if (!stored.attributes().isDirectory()) {
+            matches.add(new Match(directory, entry, stored));
+        } else if (entry.type == null
+                && entry.get(EntryField.SIZE, stored.attributes().size()) == stored.attributes().size()) {
+            // A path without a type may be a directory that is empty in the source.
+            matches.add(new Match(directory, entry, stored));
+            if (context.options().delete()) {
+                Directory emptied = new Directory(directory, entry.path);
+                emptied.inode = stored.inode();
+                listAndPrune(emptied.seal(true));
+            }
+        } else if (context.options().delete()) {
+            removal.remove(directory, stored);
+            planner.create(directory, name, entry);
+            context.counters().created.increment();
+        } else {
+            context.source().conflict(entry, occupied(entry));
+        }
+    }
+
+    static String blocked(PathEntry entry, String file) {
+        return "cannot create \"" + entry.shownPath() + "\", because \"" + file + "\" is not a directory in the mount";
+    }
+
+    static String occupied(PathEntry entry) {
+        return "cannot create the file \"" + entry.shownPath() + "\", because the mount has a directory there";
+    }
+
+    private static boolean needsContent(Match match) {
+        Attributes stored = match.stored.attributes();
+        return stored.type() == FileType.FILE
+                && (match.entry.content != null || match.entry.get(EntryField.SIZE, stored.size()) != stored.size());
+    }
+
+    private void update(Match match, List<Xattr> xattrs) {
+        PathEntry entry = match.entry;
+        Attributes stored = match.stored.attributes();
+        long size = entry.get(EntryField.SIZE, stored.size());
+        Content content = needsContent(match) ? contents.of(stored.inode()) : null;
+        if (content != null) {
+            context.source().adjustContent(entry, content);
+        }
+        // Another size would clear the checksum.
+        boolean writesContent = entry.content != null && stored.type() == FileType.FILE
+                && (size != stored.size() || (content != null && entry.differsFrom(content)));
+        boolean differs = writesContent || EntryPlanner.differs(entry, stored);
+        if (needsNewInode(entry, stored, differs) || !claim(entry, stored)) {
+            context.shared().unlinked(stored);
+            planner.unlink(match.directory, match.stored.name(), entry);
+            planner.create(match.directory, match.stored.name(), entry);
+        } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs
+                || context.hasOtherCtime(entry, stored)) {
+            if (writesContent) {
+                planner.writeContent(stored.inode(), entry, stored.size());
+            } else if (stored.type() == FileType.FILE && FileContents.isOutdated(content, stored.size(), size)) {
+                planner.clearContent(stored.inode(), size, entry);
+            }
+            planner.setAttributes(stored.inode(), entry);
+        } else {
+            context.counters().unchanged.increment();
+            return;
+        }
+        context.counters().updated.increment();
+    }
+
+    /** Returns false if another name of the stored inode stands for a different file of the source. */
+    private boolean claim(PathEntry entry, Attributes stored) {
+        return stored.isDirectory() || stored.linkCount() == 1 || entry.get(EntryField.INODE, 0) == 0
+                || context.shared().claim(stored.inode(), entry);
+    }
+
+    /** Type, target and device number cannot change. A file that is no longer a hard link must not change its former names. */
+    private static boolean needsNewInode(PathEntry entry, Attributes stored, boolean differs) {
+        if (stored.isDirectory()) {
+            return false;
+        }
+        return (entry.type != null && (entry.type != stored.type() || !Arrays.equals(entry.target, stored.target())))
+                || entry.get(EntryField.RDEV, stored.rdev()) != stored.rdev()
+                || (differs && stored.linkCount() > entry.get(EntryField.LINK_COUNT, Long.MAX_VALUE));
+    }
+}

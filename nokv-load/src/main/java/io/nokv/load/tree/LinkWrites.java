@@ -1,0 +1,112 @@
+package io.nokv.load.tree;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the further names of hard-linked files, after their first names. It finds a first name by its path, so it keeps no table of inodes. */
+final class LinkWrites {
+    /** An entry with {@link PathEntry#linkTo}. */
+    record Link(Directory directory, FileName name, PathEntry entry) {}
+
+    private final WriteContext context;
+    private final long top;
+    private final EntryPlanner planner;
+    /** The first names and their ancestors, by path. Paths that do not exist are absent. */
+    private final Map<String, Entry> found = new HashMap<>();
+
+    LinkWrites(WriteContext context, long top) {
+        this.context = context;
+        this.top = top;
+        this.planner = context.newPlanner();
+    }
+
+    void write(List<Link> links) {
+        findFirstNames(links);
+        Map<Directory, List<Link>> byDirectory = new LinkedHashMap<>();
+        links.forEach(link -> byDirectory.computeIfAbsent(link.directory, _ -> new ArrayList<>()).add(link));
+        byDirectory.forEach((directory, siblings) -> {
+            List<@Nullable Entry> stored = context.lookUp(directory, siblings.stream().map(Link::name).toList());
+            for (int i = 0; i < siblings.size(); i++) {
+                write(directory, siblings.get(i).name, siblings.get(i).entry, stored.get(i));
+                planner.batch.endEntry();
+            }
+        });
+        planner.batch.commit();
+    }
+
+    private void write(Directory directory, FileName name, PathEntry entry, @Nullable Entry stored) {
+        if (directory.blockedBy != null) {
+            context.source().conflict(entry, FileWrites.blocked(entry, directory.blockedBy));
+            return;
+        }
+        Entry first = found.get(firstName(entry));
+        if (stored != null && first != null && stored.inode() == first.inode()) {
+            context.counters().unchanged.increment();
+            return;
+        }
+        boolean replacesFile = stored != null && !stored.attributes().isDirectory();
+        if (stored != null && replacesFile) {
+            context.shared().unlinked(stored.attributes());
+            planner.unlink(directory, name, entry);
+        } else if (stored != null && context.options().delete()) {
+            new Removal(context).remove(directory, stored);
+        } else if (stored != null) {
+            context.source().conflict(entry, FileWrites.occupied(entry));
+            return;
+        }
+        if (first == null || first.attributes().isDirectory()) {
+            // The first name was rejected, or this is a dry run.
+            planner.create(directory, name, entry);
+        } else {
+            planner.link(directory, name, first.inode(), entry);
+        }
+        (replacesFile ? context.counters().updated : context.counters().created).increment();
+    }
+
+    private static String firstName(PathEntry entry) {
+        return new String(requireNonNull(entry.linkTo), ISO_8859_1);
+    }
+
+    /** Looks up the first names and their ancestors, with one call per directory. A directory sorts before the paths below it. */
+    private void findFirstNames(List<Link> links) {
+        Map<String, Set<String>> byParent = new TreeMap<>();
+        for (Link link : links) {
+            String path = firstName(link.entry);
+            while (!path.isEmpty()) {
+                String parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+                boolean isNew = byParent.computeIfAbsent(parent, _ -> new LinkedHashSet<>()).add(path);
+                path = isNew ? parent : "";
+            }
+        }
+        byParent.forEach((parent, children) -> {
+            Entry above = found.get(parent);
+            long directory = parent.isEmpty()
+                    ? top
+                    : above != null && above.attributes().isDirectory() ? above.inode() : 0;
+            if (directory == 0) {
+                return;
+            }
+            Iterator<String> paths = children.iterator();
+            for (Entry entry : context.lookUp(directory,
+                    children.stream().map(path -> TreePaths.lastName(path.getBytes(ISO_8859_1))).toList())) {
+                String path = paths.next();
+                if (entry != null) {
+                    found.put(path, entry);
+                }
+            }
+        });
+    }
+}

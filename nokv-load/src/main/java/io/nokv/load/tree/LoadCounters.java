@@ -1,0 +1,38 @@
+package io.nokv.load.tree;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The progress and the outcome of a load. Thread-safe. */
+public final class LoadCounters {
+    private static final int MAX_LISTED_DELETIONS = 50;
+
+    /** Rows of the input, or objects of the bucket. */
+    public final LongAdder read = new LongAdder();
+    /** Entries that were passed on to be compared and written. */
+    public final LongAdder merged = new LongAdder();
+    public final LongAdder created = new LongAdder();
+    public final LongAdder updated = new LongAdder();
+    public final LongAdder deleted = new LongAdder();
+    /** The deleted entries that are now in the trash. */
+    public final LongAdder trashed = new LongAdder();
+    public final LongAdder unchanged = new LongAdder();
+    /** Listed entries that exist in the target. A parent that the source only implies does not count. */
+    public final LongAdder matched = new LongAdder();
+    public final LongAdder invalidAcls = new LongAdder();
+    public final LongAdder transactions = new LongAdder();
+
+    private final List<String> deletions = new ArrayList<>();
+
+    synchronized void addDeletion(String path) {
+        if (deletions.size() < MAX_LISTED_DELETIONS) {
+            deletions.add(path);
+        }
+    }
+
+    /** Returns the first few deleted paths, relative to the target. */
+    public synchronized List<String> deletions() {
+        return deletions.stream().sorted().toList();
+    }
+}

@@ -1,0 +1,169 @@
+package io.nokv.load.tree;
+
+import static io.nokv.load.tree.EntryField.ATIME;
+import static io.nokv.load.tree.EntryField.CTIME;
+import static io.nokv.load.tree.EntryField.GID;
+import static io.nokv.load.tree.EntryField.MODE;
+import static io.nokv.load.tree.EntryField.MTIME;
+import static io.nokv.load.tree.EntryField.RDEV;
+import static io.nokv.load.tree.EntryField.SIZE;
+import static io.nokv.load.tree.EntryField.UID;
+
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Xattr;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/** One path of a source, with the fields that the source gives for it. A field that is not given keeps its default or its stored value. */
+public final class PathEntry {
+    private static final List<EntryField> NUMBERS = List.of(EntryField.values());
+
+    /** The path without a leading slash. It is empty for the top directory. */
+    public byte[] path = new byte[0];
+    /** Null if the source gives no type. Such an entry is a file unless it has entries below it. */
+    public @Nullable FileType type;
+    public byte @Nullable [] target;
+    public List<Xattr> xattrs = List.of();
+    /** Whether {@link #xattrs} is complete, so that the writer removes all other extended attributes. */
+    public boolean hasAllXattrs;
+    /** Whether the source omits entries of this directory, so that the writer deletes none of its stored entries. */
+    public boolean isPartial;
+    /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
+    public @Nullable Content content;
+    /** The path of an earlier entry of which this one is a hard link, or null. */
+    public byte @Nullable [] linkTo;
+    /** The index of the mount, in a source with several mounts. */
+    public int mount;
+    /** The index of the input file, in a source with several files. */
+    public int source;
+    /** The line or row in the input file, or 0. */
+    public long line;
+
+    private final long[] numbers = new long[NUMBERS.size()];
+    private int given;
+
+    @SuppressWarnings("EnumOrdinal") // Only an index into an array in memory.
+    private static int indexOf(EntryField field) {
+        return field.ordinal();
+    }
+
+    public boolean has(EntryField field) {
+        return (given & (1 << indexOf(field))) != 0;
+    }
+
+    public long get(EntryField field, long defaultValue) {
+        int index = indexOf(field);
+        return (given & (1 << index)) != 0 ? numbers[index] : defaultValue;
+    }
+
+    public void set(EntryField field, long value) {
+        int index = indexOf(field);
+        numbers[index] = value;
+        given |= 1 << index;
+    }
+
+    public void clear(EntryField field) {
+        int index = indexOf(field);
+        numbers[index] = 0;
+        given &= ~(1 << index);
+    }
+
+    public boolean isDirectory() {
+        return type == FileType.DIRECTORY;
+    }
+
+    /** Returns the path as SQL shows it. */
+    public String shownPath() {
+        return "/" + NameEscapes.escape(path);
+    }
+
+    /** Returns the inode to create for this entry. */
+    public NewInode newInode(long nowNs) {
+        FileType actual = type == null ? FileType.FILE : type;
+        int mode = actual == FileType.DIRECTORY ? 0755 : actual == FileType.SYMLINK ? 0777 : 0644;
+        NewInode.Times times = has(ATIME) || has(MTIME) || has(CTIME)
+                ? new NewInode.Times(get(ATIME, nowNs), get(MTIME, nowNs), get(CTIME, nowNs))
+                : null;
+        return new NewInode(actual, (int) get(MODE, mode), (int) get(UID, 0), (int) get(GID, 0),
+                target == null ? get(SIZE, 0) : target.length, get(RDEV, 0), times, target);
+    }
+
+    /** Returns whether the entry gives references or a checksum that a stored file does not have. */
+    public boolean differsFrom(Content stored) {
+        return content != null && (!content.checksum().equals(stored.checksum()) || (content.kind() != Content.Kind.NONE
+                && (content.kind() != stored.kind() || !content.location().equals(stored.location())
+                        || !Arrays.equals(content.data(), stored.data())
+                        || !content.extents().equals(stored.extents()))));
+    }
+
+    /** Returns the changes that give a file the entry's content. A checksum alone keeps the file's references, unless the size changes. */
+    public List<ContentChange> contentChanges(long storedSize) {
+        if (content == null || (type != null && type != FileType.FILE)) {
+            return List.of();
+        }
+        long size = get(SIZE, storedSize);
+        List<ContentChange> changes = new ArrayList<>();
+        if (content.kind() == Content.Kind.NONE) {
+            if (size != storedSize) {
+                changes.add(size == 0 ? new ContentChange.Truncate(0) : new ContentChange.Replace(Content.none(size)));
+            }
+            changes.add(new ContentChange.SetChecksum(content.checksum()));
+            return changes;
+        }
+        List<List<Extent>> pages = content.extents().stream().gather(Gatherers.windowFixed(Content.MAX_EXTENTS))
+                .toList();
+        changes.add(new ContentChange.Replace(
+                new Content(content.kind(), size, pages.isEmpty() ? List.of() : pages.getFirst(),
+                        content.location(), content.data(), content.checksum())));
+        pages.stream().skip(1).forEach(page -> changes.add(new ContentChange.Write(page)));
+        if (pages.size() > 1) {
+            changes.add(new ContentChange.SetChecksum(content.checksum()));
+        }
+        return changes;
+    }
+
+    /** Returns the entry's mtime, or null if it has none. */
+    public @Nullable Long mtimeNs() {
+        return has(MTIME) ? get(MTIME, 0) : null;
+    }
+
+    public boolean hasSameFields(PathEntry other) {
+        return type == other.type && given == other.given && Arrays.equals(numbers, other.numbers)
+                && Arrays.equals(target, other.target) && Arrays.equals(linkTo, other.linkTo)
+                && Objects.equals(content, other.content)
+                && Set.copyOf(xattrs).equals(Set.copyOf(other.xattrs));
+    }
+
+    /**
+     * Takes the fields that only {@code other} gives, and returns whether the fields that both give agree. The access and change times may
+     * differ, because they move while a program lists a live file system.
+     */
+    public boolean absorb(PathEntry other) {
+        boolean agrees = (type == null || other.type == null || type == other.type)
+                && (target == null || other.target == null || Arrays.equals(target, other.target))
+                && (xattrs.isEmpty() || other.xattrs.isEmpty() || Set.copyOf(xattrs).equals(Set.copyOf(other.xattrs)));
+        type = type == null ? other.type : type;
+        // The names of a hard-linked file may imply different locations; any of them will do.
+        content = content == null ? other.content : content;
+        target = target == null ? other.target : target;
+        xattrs = xattrs.isEmpty() ? other.xattrs : xattrs;
+        for (EntryField field : NUMBERS) {
+            if (other.has(field) && !has(field)) {
+                set(field, other.get(field, 0));
+            } else if (other.has(field) && field != ATIME && field != CTIME) {
+                agrees &= get(field, 0) == other.get(field, 0);
+            }
+        }
+        return agrees;
+    }
+}

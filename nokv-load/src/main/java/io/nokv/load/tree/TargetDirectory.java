@@ -1,0 +1,266 @@
+package io.nokv.load.tree;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MayFail;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.XattrName;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory that receives a tree. A new directory is built under a hidden name and appears at once. The root of a mount, and the target
+ * of a sync, are written in place. While a load is unfinished, an extended attribute of the directory identifies its input.
+ */
+public final class TargetDirectory {
+    /** The extended attribute that describes the unfinished load or import of a directory. */
+    public static final XattrName PROGRESS = XattrName.of("user.nokv.unfinished");
+
+    private static final int STEPS = 1_000;
+
+    private final Namespace namespace;
+    private final String mount;
+    private final boolean dryRun;
+    private final List<FileName> names;
+    /** 0 if the directory does not exist, which happens only in a dry run. */
+    private long inode;
+    private long parent;
+    /** The name under which the directory is being built, or null if it is written in place. */
+    private @Nullable FileName hidden;
+    private boolean resumed;
+
+    private TargetDirectory(Namespace namespace, String mount, byte[] path, boolean dryRun) {
+        this.namespace = namespace;
+        this.mount = mount;
+        this.dryRun = dryRun;
+        this.names = Arrays.stream(new String(path, ISO_8859_1).split("/", -1)).filter(name -> !name.isEmpty())
+                .map(name -> FileName.of(name.getBytes(ISO_8859_1))).toList();
+    }
+
+    /** Returns the directory at {@code path}. It creates the mount, the directory and its parents where they are missing. */
+    public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun) {
+        TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
+        target.inode = target.makeDirectories(target.names);
+        return target;
+    }
+
+    /**
+     * Returns an empty directory, or the one that an interrupted load of the same input left behind.
+     *
+     * @param input identifies the input
+     * @throws NamespaceException ALREADY_EXISTS if the path exists, or is the root of a mount with entries
+     */
+    public static TargetDirectory fresh(Namespace namespace, String mount, byte[] path, String input, boolean dryRun) {
+        TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
+        if (target.names.isEmpty()) {
+            target.claimRoot(input);
+        } else {
+            target.claimName(input, NameEscapes.escape(path));
+        }
+        target.setProgress(input);
+        return target;
+    }
+
+    private void claimRoot(String input) {
+        inode = makeDirectories(List.of());
+        if (inode != 0 && !namespace.readDir(mount, inode, null, 1, 0).items().isEmpty()) {
+            resumed = input.equals(progress());
+            if (!resumed) {
+                throw new NamespaceException(Reason.ALREADY_EXISTS,
+                        "mount " + mount + " is not empty, and existing entries are not overwritten; "
+                                + "specify another mount or a new directory");
+            }
+        }
+    }
+
+    private void claimName(String input, String path) {
+        parent = makeDirectories(names.subList(0, names.size() - 1));
+        if (find(parent, names.getLast()) != null) {
+            throw new NamespaceException(Reason.ALREADY_EXISTS, path + " already exists in mount " + mount
+                    + ", and existing entries are not overwritten; specify a new directory");
+        }
+        if (dryRun) {
+            return;
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(names.getLast().bytes());
+        hidden = FileName.of(".nokv-" + HexFormat.of().toHexDigits((int) checksum.getValue()));
+        Entry left = find(parent, hidden);
+        if (left != null) {
+            inode = left.inode();
+            resumed = input.equals(progress());
+            if (resumed) {
+                return;
+            }
+            discard();
+        }
+        inode = namespace.apply(new Mutation.Create(mount, parent, hidden, NewInode.directory(0700)), null).entry()
+                .inode();
+    }
+
+    /** Resolves by path, because a user may have rights below a directory but not on its ancestors. */
+    private long makeDirectories(List<FileName> path) {
+        try {
+            String text = "/" + String.join("/", path.stream().map(FileName::escaped).toList());
+            Entry found = namespace.lookupPath(mount, NameEscapes.unescape(text), true, 0);
+            if (!found.attributes().isDirectory()) {
+                throw new NamespaceException(Reason.NOT_A_DIRECTORY,
+                        text + " is not a directory in the mount " + mount);
+            }
+            return found.inode();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.MOUNT_NOT_FOUND && (e.reason() != Reason.NOT_FOUND || path.isEmpty())) {
+                throw e;
+            }
+        }
+        if (dryRun) {
+            return 0;
+        }
+        if (path.isEmpty()) {
+            namespace.registerMount(mount);
+            return Namespace.ROOT_INODE;
+        }
+        long above = makeDirectories(path.subList(0, path.size() - 1));
+        try {
+            return namespace.apply(new Mutation.Create(mount, above, path.getLast(), NewInode.directory(0755)), null)
+                    .entry().inode();
+        } catch (NamespaceException e) {
+            // Another client may be creating the same parents.
+            Entry existing = e.reason() == Reason.ALREADY_EXISTS ? find(above, path.getLast()) : null;
+            if (existing == null || !existing.attributes().isDirectory()) {
+                throw e;
+            }
+            return existing.inode();
+        }
+    }
+
+    private @Nullable Entry find(long directory, FileName name) {
+        return directory == 0 ? null : namespace.batchLookup(mount, directory, List.of(name), 0).getFirst();
+    }
+
+    String mount() {
+        return mount;
+    }
+
+    long inode() {
+        return inode;
+    }
+
+    /** Returns whether the directory has entries of an earlier attempt. */
+    public boolean isResumed() {
+        return resumed;
+    }
+
+    /** Returns the value of {@link #PROGRESS}, or null. */
+    public @Nullable String progress() {
+        return inode == 0
+                ? null
+                : namespace.listXattrs(mount, inode, 0).stream().filter(xattr -> xattr.name().equals(PROGRESS))
+                        .map(xattr -> new String(xattr.value(), UTF_8)).findFirst().orElse(null);
+    }
+
+    public void setProgress(String progress) {
+        if (!dryRun) {
+            namespace.apply(new Mutation.SetXattr(mount, inode, PROGRESS, progress.getBytes(UTF_8),
+                    Mutation.XattrMode.ANY), null);
+        }
+    }
+
+    /**
+     * Marks the load as finished, and gives a new directory its name.
+     *
+     * @param top the source's entry for the directory itself, or null
+     * @throws NamespaceException ALREADY_EXISTS if another client has taken the name meanwhile
+     */
+    public void publish(@Nullable PathEntry top) {
+        if (dryRun || (hidden == null && progress() == null)) {
+            return;
+        }
+        List<Operation> steps = new ArrayList<>();
+        steps.add(new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS)));
+        if (hidden != null) {
+            steps.add(new Mutation.Rename(mount, parent, hidden, mount, parent, names.getLast(),
+                    Mutation.RenameMode.NO_REPLACE));
+        }
+        Integer mode = hidden != null && (top == null || !top.has(EntryField.MODE)) ? 0755 : null;
+        Long ctime = top != null && top.has(EntryField.CTIME) ? top.get(EntryField.CTIME, 0) : null;
+        if (mode != null || ctime != null) {
+            steps.add(new Mutation.SetAttr(mount, inode, mode, null, null, null, null, null, ctime));
+        }
+        namespace.transact(steps, null);
+    }
+
+    /**
+     * Removes what a failed load of a {@link #fresh} directory has written, unless the same command may succeed later. A resumed root is
+     * kept, because other clients may have written to it since the first attempt.
+     *
+     * @param scan passes the entries of the source to a visitor again
+     */
+    public void abandon(RuntimeException failure, Consumer<Predicate<PathEntry>> scan) {
+        boolean mayResume = failure instanceof NamespaceException e
+                && (e.reason().retryable() || e.reason().isFailure() || e.reason() == Reason.CANCELLED);
+        try {
+            if (!dryRun && !mayResume && hidden != null) {
+                discard();
+            } else if (!dryRun && !mayResume && !resumed) {
+                discardListed(scan);
+            }
+        } catch (NamespaceException e) {
+            // The next load into this place resumes or removes the rest.
+            failure.addSuppressed(e);
+        }
+    }
+
+    private void discard() {
+        delete(List.of(namespace.lookup(mount, parent, Objects.requireNonNull(hidden), 0)));
+    }
+
+    /** Removes the top-level names of the source from the root. Any other name was created by another client during the load. */
+    private void discardListed(Consumer<Predicate<PathEntry>> scan) {
+        Set<FileName> top = new LinkedHashSet<>();
+        scan.accept(entry -> {
+            if (entry.path.length > 0) {
+                FileName name = FileName
+                        .of(new String(entry.path, ISO_8859_1).split("/", 2)[0].getBytes(ISO_8859_1));
+                if (top.size() == STEPS && !top.contains(name)) {
+                    removeExisting(top);
+                }
+                top.add(name);
+            }
+            return true;
+        });
+        removeExisting(top);
+        namespace.transact(List.of(new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS))), null);
+    }
+
+    /** Removes those of the names that exist, and clears the set. */
+    private void removeExisting(Set<FileName> top) {
+        if (!top.isEmpty()) {
+            delete(namespace.batchLookup(mount, inode, List.copyOf(top), 0).stream().filter(Objects::nonNull).toList());
+        }
+        top.clear();
+    }
+
+    private void delete(List<Entry> entries) {
+        new Removal(new WriteContext(namespace, mount, LoadOptions.DEFAULTS, (_, _) -> {}, new LoadCounters()))
+                .deletePermanently(entries);
+    }
+}

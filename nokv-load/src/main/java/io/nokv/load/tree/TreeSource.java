@@ -1,0 +1,59 @@
+package io.nokv.load.tree;
+
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.XattrName;
+import java.util.Set;
+
+/** The rules in which the sources of a {@link TreeWriter} differ. The writer calls these methods from several threads. */
+public interface TreeSource {
+    /** The ways to delete an entry that the source lacks. */
+    enum Deletion {
+        /** Deletes each entry immediately. */
+        PERMANENT,
+        /** Moves a directory to the trash, and deletes a file immediately. */
+        TRASH_DIRECTORIES,
+        /** Moves files and directories to the trash. */
+        TRASH_ALL
+    }
+
+    /** Receives an entry that is skipped, because only a deletion could make room for it. */
+    void conflict(PathEntry entry, String cause);
+
+    /** Returns the position of an entry in the input, for messages, or an empty string. */
+    default String place(PathEntry entry) {
+        return "";
+    }
+
+    /** Returns whether a different ctime alone causes an update. */
+    default boolean comparesCtime() {
+        return false;
+    }
+
+    /** Returns whether a directory replaces a stored file even without {@link LoadOptions#delete}. */
+    default boolean replacesFilesByDirectories() {
+        return false;
+    }
+
+    /** Returns the extended attributes that are removed from a stored entry if the source's entry lacks them. */
+    default Set<XattrName> managedXattrs() {
+        return Set.of();
+    }
+
+    /** Adjusts {@link PathEntry#content} to the content that the file has in the namespace, before the two are compared. */
+    default void adjustContent(PathEntry entry, Content stored) {}
+
+    default Deletion deletion() {
+        return Deletion.PERMANENT;
+    }
+
+    /** Returns whether the writer may delete entries that the source lacks. It is called just before each such deletion. */
+    default boolean confirmDeletion() {
+        return true;
+    }
+
+    /** Handles a deletion that failed because another client has changed the entry. The writer continues unless this method throws. */
+    default void deletionFailed(NamespaceException failure) {
+        throw failure;
+    }
+}

@@ -1,0 +1,118 @@
+package io.nokv.load.tree;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Uploads;
+import io.nokv.fsmeta.api.Xattr;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all threads of one {@link TreeWriter} share.
+ *
+ * @param nowNs the value of times that an entry does not give
+ */
+record WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters,
+        SharedInodes shared, long nowNs) {
+    private static final int MAX_ATTEMPTS = 12;
+
+    WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters) {
+        this(namespace, mount, options, source, counters, new SharedInodes(source.comparesCtime()),
+                Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS));
+    }
+
+    /** Creates a planner for one thread. Each of its batches is a transaction. */
+    EntryPlanner newPlanner() {
+        return new EntryPlanner(mount, source, new StepBatch(options.batch(), source, this::transact), nowNs);
+    }
+
+    /** Commits steps, and retries after a conflict or an overload. Returns no results in a dry run. */
+    List<MutationResult> transact(List<Mutation> steps) {
+        if (options.dryRun()) {
+            return List.of();
+        }
+        for (int attempt = 1;; attempt++) {
+            try {
+                if (options.adoptBlobs()) {
+                    adoptBlobs(steps);
+                }
+                List<MutationResult> results = namespace.transact(steps, null);
+                counters.transactions.increment();
+                return results;
+            } catch (NamespaceException e) {
+                if ((e.reason() != Reason.CONFLICT && e.reason() != Reason.OVERLOADED) || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                LockSupport
+                        .parkNanos(ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(1L << attempt)));
+            }
+        }
+    }
+
+    private void adoptBlobs(List<Mutation> steps) {
+        steps.stream().flatMap(
+                step -> step instanceof Mutation.WriteContent write ? write.change().added().stream() : Stream.empty())
+                .map(Extent::blob).distinct().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS))
+                .forEach(blobs -> namespace.contents().adoptBlobs(mount, blobs, Uploads.MAX_LEASE_MILLIS));
+    }
+
+    boolean comparesXattrs(PathEntry entry) {
+        return !entry.xattrs.isEmpty() || entry.hasAllXattrs || !source.managedXattrs().isEmpty();
+    }
+
+    /** Returns whether the entry has another ctime, and the source counts that as a difference. */
+    boolean hasOtherCtime(PathEntry entry, Attributes stored) {
+        return source.comparesCtime() && entry.get(EntryField.CTIME, stored.ctimeNs()) != stored.ctimeNs();
+    }
+
+    /** Returns the stored extended attributes by inode. */
+    Map<Long, List<Xattr>> readXattrs(List<Long> inodes) {
+        Map<Long, List<Xattr>> xattrs = new HashMap<>();
+        for (int done = 0; done < inodes.size();) {
+            // A response may cover only the first inodes.
+            for (List<Xattr> found : namespace.batchListXattrs(mount,
+                    inodes.subList(done, Math.min(inodes.size(), done + Namespace.MAX_PAGE)), 0)) {
+                xattrs.put(inodes.get(done++), found);
+            }
+        }
+        return xattrs;
+    }
+
+    /** Returns the stored entry for each name of a directory, or null for a name that it does not have. */
+    List<@Nullable Entry> lookUp(Directory directory, List<FileName> names) {
+        Map<FileName, Entry> listing = directory.listing;
+        if (directory.empty) {
+            return Collections.nCopies(names.size(), null);
+        }
+        return listing == null
+                ? lookUp(directory.inode, names)
+                : names.stream().<@Nullable Entry>map(listing::get).toList();
+    }
+
+    List<@Nullable Entry> lookUp(long directory, List<FileName> names) {
+        List<@Nullable Entry> found = new ArrayList<>();
+        for (int from = 0; from < names.size(); from += Namespace.MAX_PAGE) {
+            found.addAll(namespace.batchLookup(mount, directory,
+                    names.subList(from, Math.min(names.size(), from + Namespace.MAX_PAGE)), 0));
+        }
+        return found;
+    }
+}
