@@ -1,5 +1,7 @@
 package io.nokv.server.trees;
 
+import io.nokv.base.tree.Listing;
+import io.nokv.base.tree.NameOrderWalk;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.DirPage;
@@ -14,8 +16,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.tree.FileContents;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +24,48 @@ import java.util.function.Consumer;
 /** Reads a directory and everything below it at one version: parents before children, each directory as a whole before the next. */
 public final class TreeReader {
     /** A directory that is being read. */
-    private static final class Open {
+    private static final class Open implements Listing<Open> {
+        private final DirectoryPages pages;
         private final long inode;
         private final byte[] path;
+        /** Null before the first entry. */
         private DirPage page;
-        private int next;
+        private int at = -1;
 
-        Open(long inode, byte[] path, DirPage page) {
-            this.page = page;
+        Open(DirectoryPages pages, long inode, byte[] path) {
+            this.pages = pages;
             this.inode = inode;
             this.path = path;
+        }
+
+        @Override
+        public long directory() {
+            return inode;
+        }
+
+        @Override
+        public Position advance() {
+            page = page == null ? pages.first(inode) : page;
+            for (at++; at == page.entries().size(); at = 0) {
+                if (page.next() == null) {
+                    return Position.END;
+                }
+                page = pages.next(inode, page);
+            }
+            return entry().attributes().isDirectory() ? Position.DIRECTORY : Position.FILE;
+        }
+
+        Entry entry() {
+            return page.entries().get(at);
+        }
+
+        byte[] entryPath() {
+            return below(path, entry().name().bytes());
+        }
+
+        @Override
+        public Open subdirectory() {
+            return new Open(pages, entry().inode(), entryPath());
         }
     }
 
@@ -87,24 +119,10 @@ public final class TreeReader {
         }
         Attributes top = namespace.getAttr(mount, root, version);
         next.accept(node(new byte[]{'/'}, top, hasXattrs ? pages.xattrs(root) : List.of()));
-        Deque<Open> open = new ArrayDeque<>();
-        open.push(new Open(root, new byte[0], pages.first(root)));
-        while (!open.isEmpty()) {
-            Open directory = open.peek();
-            if (directory.next < directory.page.entries().size()) {
-
-                Entry entry = directory.page.entries().get(directory.next++);
-                byte[] path = below(directory.path, entry.name().bytes());
-                next.accept(node(path, entry.attributes(), hasXattrs ? pages.xattrs(entry.inode()) : List.of()));
-                if (entry.attributes().isDirectory()) {
-                    open.push(new Open(entry.inode(), path, pages.first(entry.inode())));
-                }
-            } else if (directory.page.next() == null) {
-                open.pop();
-            } else {
-                directory.page = pages.next(directory.inode, directory.page);
-                directory.next = 0;
-            }
+        NameOrderWalk<Open> walk = new NameOrderWalk<>(mount, new Open(pages, root, new byte[0]), 0);
+        for (Open at = walk.nextEntry(); at != null; at = walk.nextEntry()) {
+            Entry entry = at.entry();
+            next.accept(node(at.entryPath(), entry.attributes(), hasXattrs ? pages.xattrs(entry.inode()) : List.of()));
         }
         // A content that the user may not read is omitted without an error, so this checks that the user still has the tree.
         namespace.getAttr(mount, root, version);

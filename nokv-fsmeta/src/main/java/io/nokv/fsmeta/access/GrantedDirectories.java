@@ -1,27 +1,27 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.base.tree.Ancestors;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.record.Inodes;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** The set of directories at or below some roots, at one version. Membership is found by walking up. Safe for one thread at a time. */
 final class GrantedDirectories {
-    private static final int MAX_CACHED = 100_000;
-
     private final NamespaceView view;
     private final String mount;
     private final LongPredicate isRoot;
     private final LongPredicate isOpen;
     private final boolean withTrash;
-    private final Map<Long, Boolean> cache = new HashMap<>();
+    /** Null until the first test, and after a change. */
+    private @Nullable LongPredicate members;
+    /** The directory of the current walk that may not exist. The others are known to, so their parents may come from the server's cache. */
+    private long unverified;
 
     /**
      * @param isOpen whether the entries of a member are members too
@@ -37,28 +37,23 @@ final class GrantedDirectories {
     }
 
     boolean contains(long directory) {
-        // Earlier releases let users write the origin of a removed tree, so the way up can be a cycle.
-        Set<Long> way = new HashSet<>();
-        Boolean member = null;
-        long at = directory;
-        boolean exists = false;
-        while (member == null) {
-            member = isRoot.test(at) ? Boolean.TRUE : cache.get(at);
-            if (member == null) {
-                long parent = way.add(at) ? parent(at, exists) : 0;
-                // The directory from which a tree was removed may be gone.
-                exists = parent != Namespace.TRASH_INODE;
-                at = exists ? parent : withTrash ? removedFrom(at) : 0;
-                member = (at != 0 && isOpen.test(at)) ? null : Boolean.FALSE;
-            }
+        if (members == null) {
+            // Earlier releases let users write the origin of a removed tree, so the way up can be a cycle.
+            members = Ancestors.endingAtCycles(this::openParent).atOrBelow(isRoot, Memo.ofBooleans());
         }
-        if (cache.size() > MAX_CACHED) {
-            cache.clear();
+        unverified = directory;
+        return members.test(directory);
+    }
+
+    /** Returns the directory from which another one inherits its membership, or 0 if there is none. */
+    private long openParent(long directory) {
+        long parent = parent(directory, directory != unverified);
+        if (parent == Namespace.TRASH_INODE) {
+            parent = withTrash ? removedFrom(directory) : 0;
+            // The directory from which a tree was removed may be gone.
+            unverified = parent;
         }
-        for (long passed : way) {
-            cache.put(passed, member);
-        }
-        return member;
+        return parent != 0 && isOpen.test(parent) ? parent : Ancestors.NONE;
     }
 
     /** Returns the parent of a directory, or 0 if it has none. */
@@ -82,6 +77,6 @@ final class GrantedDirectories {
     }
 
     void invalidate() {
-        cache.clear();
+        members = null;
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.access;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.memory.BoundedCache;
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
@@ -268,10 +269,12 @@ final class SubtreeView {
     private Set<Long> ancestors() {
         if (ancestors == null) {
             ancestors = new HashSet<>();
+            Ancestors above = Ancestors.of(mount,
+                    directory -> all.parentsOf(mount, directory).stream().findFirst().orElse(Ancestors.NONE));
             for (long directory : granted) {
-                List<Long> parents = all.parentsOf(mount, directory);
-                while (!parents.isEmpty() && ancestors.add(parents.getFirst())) {
-                    parents = all.parentsOf(mount, parents.getFirst());
+                Ancestors.Cursor at = above.from(directory);
+                for (boolean isNew = true; isNew;) {
+                    isNew = at.up() && ancestors.add(at.directory());
                 }
             }
         }

@@ -42,9 +42,9 @@ import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.InodeScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
+import io.nokv.fsmeta.exec.read.SubtreeEntries;
 import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.read.TreeUsage;
-import io.nokv.fsmeta.exec.read.TreeWalk;
 import io.nokv.fsmeta.exec.read.XattrScan;
 import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
@@ -244,7 +244,7 @@ class ExecutorView implements NamespaceView {
     @Override
     public final Rows<TreeEntry> walk(String mount, long directory, int maxDepth) {
         checkDepth(maxDepth);
-        return call(() -> new TreeWalk(reads(mount), directory, maxDepth));
+        return call(() -> new SubtreeEntries(reads(mount), directory, maxDepth));
     }
 
     private static void checkDepth(int maxDepth) {

@@ -106,18 +106,19 @@ final class NamespaceParts {
         snapshots = new Snapshots(runner, expiry, attempts, mounts, led);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
-        TrashKnowledge trash = new TrashKnowledge(runner);
+        AncestorCache ancestors = new AncestorCache(runner);
+        TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());
         rowLocks = new RowLocks(runner, ports, attempts);
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
         changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, mounts, numbers, usageCommits,
                 quotas,
-                trash,
+                trash, ancestors,
                 lockWaits, led, totals, this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash,
                 new PathHints(runner, options.ancestorCacheBytes()),
-                new AncestorCache(runner), changeSets.liveSessions, changeSets.horizons, totals,
+                ancestors, changeSets.liveSessions, changeSets.horizons, totals,
                 ColumnCache.open(runner, ports.clock(), options.columnCacheBytes(), options.columnPageRows()),
                 ports.memory().prefetches());
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,

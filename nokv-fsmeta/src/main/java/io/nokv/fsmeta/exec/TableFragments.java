@@ -4,13 +4,13 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SpanView;
-import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
@@ -183,7 +183,7 @@ public final class TableFragments implements RegionScans {
 
     private static LongPredicate readTrashed(ByteReader in, NamespaceReads reads) {
         int trash = in.u8();
-        LongPredicate byAncestors = new WaysUp(reads, Inodes::isTrash)::isBelow;
+        LongPredicate byAncestors = reads.ancestors().atOrBelow(Inodes::isTrash, Memo.ofBooleans());
         if (trash != TRASH_LISTED) {
             return trash == NO_TRASH ? NamespaceReads.NONE : byAncestors;
         }

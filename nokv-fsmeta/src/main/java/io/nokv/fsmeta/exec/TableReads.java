@@ -1,8 +1,8 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.View;
@@ -14,23 +14,25 @@ import java.util.function.LongPredicate;
  */
 final class TableReads extends NamespaceReads {
     /** Null when the trash is empty. */
-    private final WaysUp trash;
+    private final LongPredicate trash;
 
     /** @param knowledge null when the view sees moves that are not committed */
     TableReads(View view, long mount, String mountName, TrashKnowledge knowledge) {
         super(view, mount, mountName);
         if (knowledge == null) {
-            this.trash = TrashKnowledge.isEmptyNow(this) ? null : new WaysUp(this, Inodes::isTrash);
+            this.trash = TrashKnowledge.isEmptyNow(this)
+                    ? null
+                    : ancestors().atOrBelow(Inodes::isTrash, Memo.ofBooleans());
         } else {
             this.trash = knowledge.isEmpty(this)
                     ? null
-                    : new WaysUp(this, Inodes::isTrash, knowledge.places(this));
+                    : ancestors().atOrBelow(Inodes::isTrash, knowledge.places(this));
         }
     }
 
     @Override
     public LongPredicate hidden(boolean one) {
-        return trash == null ? NONE : one ? trash::isBelow : super.hidden(false);
+        return trash == null ? NONE : one ? trash : super.hidden(false);
     }
 
     @Override
@@ -40,7 +42,7 @@ final class TableReads extends NamespaceReads {
 
     @Override
     public boolean hides(long directory) {
-        return trash != null && trash.isBelow(directory);
+        return trash != null && trash.test(directory);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.watch;
 
-import java.util.Map;
+import io.nokv.base.tree.Memo;
 
 /** Knows what lies above the directories of one mount. It may wait for the store. */
 public interface Ancestry {
@@ -15,5 +15,5 @@ public interface Ancestry {
      *
      * @param cache results for this root and version, which callers may share
      */
-    boolean isBelow(long directory, long root, long version, Map<Long, Boolean> cache);
+    boolean isBelow(long directory, long root, long version, Memo<Boolean> cache);
 }

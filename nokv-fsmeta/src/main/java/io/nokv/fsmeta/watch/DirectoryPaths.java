@@ -1,32 +1,39 @@
 package io.nokv.fsmeta.watch;
 
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.record.Inodes;
-import java.util.HashMap;
-import java.util.Map;
 
-/** A cache of the ancestors of directories, for a reader that passes the commits of one mount in order. Not thread-safe. */
+/**
+ * A memo of the ancestors of directories, for a reader that passes the commits of one mount in order. A move replaces it. The reader finds the moves
+ * in the events, because a topic gives only the latest one, and the reader may be far behind. Not thread-safe.
+ */
 final class DirectoryPaths {
-    private static final int MOST_DIRECTORIES = 65_536;
+    private static final long MAX_BYTES = 8 << 20;
+    private static final int ARRAY_BYTES = 16;
 
     private final Ancestry ancestry;
-    private final Map<Long, long[]> paths = new HashMap<>();
+    private Memo<long[]> paths = newMemo();
     private long pagedVersion;
 
     DirectoryPaths(Ancestry ancestry) {
         this.ancestry = ancestry;
     }
 
+    private static Memo<long[]> newMemo() {
+        return Memo.bounded(MAX_BYTES, path -> ARRAY_BYTES + (long) Long.BYTES * path.length);
+    }
+
     /** To be called with every event of a commit before {@link #of} is asked about that commit. */
     void pass(FeedEvent event) {
-        if (paths.size() > MOST_DIRECTORIES || event.kind() == WatchEvent.Kind.RENAMED_TO
+        if (event.kind() == WatchEvent.Kind.RENAMED_TO
                 && event.directory() != event.otherDirectory() && Inodes.mayBeDirectory(event.inode())) {
             clear();
         }
     }
 
     void clear() {
-        paths.clear();
+        paths = newMemo();
     }
 
     /** The directory and its ancestors after the commit; before it, when the commit removed the directory. */

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.watch;
 
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.HashMap;
@@ -7,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ final class RemovedTree {
     private final FeedEvent move;
     /** The directories for which the commit has a CHANGED event of their own. */
     private final Set<ChangeFeed.Watched> changed;
-    private final Map<Long, Boolean> below = new ConcurrentHashMap<>();
+    private final Memo<Boolean> below = Memo.ofBooleans();
 
     private RemovedTree(long cursor, Commit commit, FeedEvent move, Set<ChangeFeed.Watched> changed) {
         this.cursor = cursor;
@@ -68,8 +68,7 @@ final class RemovedTree {
     WatchEvent eventFor(ChangeFeed.Watched watched, Ancestry ancestry) {
         long directory = watched.directory();
         if (!mayConcern(watched) || !ancestry.isBelow(directory, move.inode(), commit.version(), below)
-                || ancestry.isBelow(move.otherDirectory(), Inodes.TRASH, commit.before(),
-                        new HashMap<>())) {
+                || ancestry.isBelow(move.otherDirectory(), Inodes.TRASH, commit.before(), Memo.none())) {
             return null;
         }
         return new WatchEvent(cursor, commit.version(), WatchEvent.Kind.CHANGED, move.mountName(), directory, null,

@@ -1,5 +1,6 @@
 package io.nokv.server.console;
 
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -12,10 +13,11 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.console.EntryDetails.Stat;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads directory listings and single entries of one mount at one version, with the user's rights. */
@@ -128,18 +130,17 @@ final class FileBrowser {
         if (all.isEmpty()) {
             return List.of();
         }
-        Set<Long> ancestors = new HashSet<>();
-        List<Long> parents = List.of(entry.attributes().isDirectory() ? entry.inode() : entry.parent());
-        while (!parents.isEmpty() && ancestors.add(parents.getFirst())) {
-            parents = parentsOf(view, parents.getFirst());
-        }
+        Set<Long> ancestors = LongStream.of(Ancestors.of(mount, directory -> parentOf(view, directory))
+                .path(entry.attributes().isDirectory() ? entry.inode() : entry.parent())).boxed()
+                .collect(Collectors.toSet());
         return all.stream().filter(snapshot -> ancestors.contains(snapshot.rootInode()))
                 .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_SNAPSHOTS)
                 .map(snapshot -> new Snapshot(snapshot.readVersion(), snapshot.label(), snapshot.createdAtMillis()))
                 .toList();
     }
 
-    private List<Long> parentsOf(NamespaceView view, long directory) {
-        return directory == Namespace.ROOT_INODE ? List.of() : view.parentsOf(mount, directory);
+    private long parentOf(NamespaceView view, long directory) {
+        List<Long> parents = directory == Namespace.ROOT_INODE ? List.of() : view.parentsOf(mount, directory);
+        return parents.isEmpty() ? Ancestors.NONE : parents.getFirst();
     }
 }

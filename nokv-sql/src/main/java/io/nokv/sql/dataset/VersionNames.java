@@ -1,5 +1,6 @@
 package io.nokv.sql.dataset;
 
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -109,13 +110,15 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
 
     /** Returns how many levels a directory is below the root of a snapshot, or -1. */
     private static int distance(NamespaceView view, SnapshotInfo snapshot, long directory) {
-        long at = directory;
-        for (int levels = 0; at != 0; levels++) {
-            if (at == snapshot.rootInode()) {
-                return levels;
+        Ancestors.Cursor at = Ancestors.of(snapshot.mount(),
+                child -> view.parentsOf(snapshot.mount(), child).stream().findFirst().orElse(Ancestors.NONE))
+                .from(directory);
+        int levels = 0;
+        for (; at.directory() != snapshot.rootInode(); levels++) {
+            if (!at.up()) {
+                return -1;
             }
-            at = view.parentsOf(snapshot.mount(), at).stream().findFirst().orElse(0L);
         }
-        return -1;
+        return levels;
     }
 }

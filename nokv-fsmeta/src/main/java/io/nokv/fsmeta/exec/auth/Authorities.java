@@ -87,12 +87,13 @@ public record Authorities(Transactions transactions, String mount, long director
 
     /** Also at the commit: until then nobody knows that a move or a removal above it concerns an authority. */
     private void requireInTree(MountChanges m) {
-        if (m.reads.rootOf(directory) != Namespace.ROOT_INODE) {
+        long[] path = m.reads.ancestors().path(directory);
+        if (path[path.length - 1] != Namespace.ROOT_INODE) {
             throw new NamespaceException(Reason.NOT_FOUND,
                     "directory " + directory + " of mount " + mount + " was removed");
         }
-        for (long at = directory; at != Namespace.ROOT_INODE; at = m.reads.parentOf(at)) {
-            m.txn.check(Keys.inode(m.mount, at));
+        for (int i = 0; i < path.length - 1; i++) {
+            m.txn.check(Keys.inode(m.mount, path[i]));
         }
     }
 

@@ -1,18 +1,17 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.tree.Ancestors;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.WaysUp;
-import io.nokv.fsmeta.exec.support.Limits;
-import io.nokv.fsmeta.record.Inodes;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 
 /**
  * Checks a change against the subtree authorities of its mount, within its transaction: the commit is a conflict when they are others by then.
@@ -21,8 +20,6 @@ import java.util.Objects;
  * @param era that the change is made with; 0: none
  */
 public record AuthorityFence(MountChanges m, long era) {
-    private static final int MAX_CACHED_DIRECTORIES = 100_000;
-
     /** FENCED. Before the change; ends the authorities of a tree that it removes. */
     public void admit(Mutation mutation) {
         if (mutation instanceof Mutation.Open || mutation instanceof Mutation.Close
@@ -109,39 +106,12 @@ public record AuthorityFence(MountChanges m, long era) {
 
     /** The nearest one on the way up; null when there is none. */
     private static SubtreeAuthority around(MountChanges m, long directory) {
-        Map<Long, Long> cache = m.enclosingAuthorities();
-        List<Long> passed = new ArrayList<>();
-        long at = directory;
-        Long enclosing = null;
-        while (enclosing == null) {
-            if (of(m, at) != null) {
-                enclosing = at;
-            } else if (Inodes.isRoot(at)) {
-                enclosing = 0L;
-            } else {
-                enclosing = cache == null ? null : cache.get(at);
-            }
-            if (enclosing == null) {
-                passed.add(at);
-                at = m.reads.parentOf(at);
-            }
-            if (passed.size() > Limits.MAX_DEPTH) {
-                throw m.reads.damaged("directory " + directory + " is part of a cycle of parent directories");
-            }
-        }
-        if (cache != null && !passed.isEmpty()) {
-            if (cache.size() > MAX_CACHED_DIRECTORIES) {
-                cache.clear();
-            }
-            for (long below : passed) {
-                cache.put(below, enclosing);
-            }
-        }
-        return of(m, enclosing);
+        return of(m, m.reads.ancestors().inherited(directory, at -> of(m, at) == null ? null : Long.valueOf(at),
+                Ancestors.NONE, (ofParent, _) -> ofParent, m.memoOfSettings(AncestorCache.Fact.AUTHORITY)));
     }
 
     private static List<SubtreeAuthority> below(MountChanges m, long directory) {
-        WaysUp ways = new WaysUp(m.reads, at -> at == directory);
-        return m.authorities().stream().filter(authority -> ways.isBelow(authority.directory())).toList();
+        LongPredicate isBelow = m.reads.ancestors().atOrBelow(at -> at == directory, Memo.ofBooleans());
+        return m.authorities().stream().filter(authority -> isBelow.test(authority.directory())).toList();
     }
 }

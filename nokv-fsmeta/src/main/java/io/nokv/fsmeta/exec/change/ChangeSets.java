@@ -10,6 +10,7 @@ import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
@@ -32,6 +33,7 @@ public final class ChangeSets {
     final Quotas quotas;
     final SubtreeTotals totals;
     final TrashKnowledge trash;
+    final AncestorCache ancestors;
     final LockWaits lockWaits;
     final LedMounts led;
     final Predicate<NamespaceReads> isRestoring;
@@ -47,7 +49,8 @@ public final class ChangeSets {
             ExecutorCounters counters,
             MountSettings settings,
             Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
-            LockWaits lockWaits, LedMounts led, SubtreeTotals totals, Predicate<NamespaceReads> isRestoring) {
+            AncestorCache ancestors, LockWaits lockWaits, LedMounts led, SubtreeTotals totals,
+            Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
         this.options = options;
@@ -58,6 +61,7 @@ public final class ChangeSets {
         this.usage = usage;
         this.quotas = quotas;
         this.trash = trash;
+        this.ancestors = ancestors;
         this.lockWaits = lockWaits;
         this.led = led;
         this.totals = totals;

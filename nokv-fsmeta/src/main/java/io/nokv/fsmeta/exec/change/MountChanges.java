@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.memory.BoundedCache;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.QuotaScopes;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
 import io.nokv.fsmeta.exec.support.Topic;
@@ -28,7 +30,6 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -226,15 +227,7 @@ public final class MountChanges {
         if (!config.hasScopesBelowRoot()) {
             return QuotaScopes.NONE;
         }
-        boolean shared = !topologyChanged && config.mountRowVersion != 0;
-        long[] known = shared ? config.knownScopes(directory) : null;
-        if (known == null) {
-            known = QuotaScopes.around(reads, config, directory);
-            if (shared) {
-                config.learnScopes(directory, known);
-            }
-        }
-        return known;
+        return QuotaScopes.around(reads, config, directory, memoOfSettings(AncestorCache.Fact.QUOTA_SCOPES));
     }
 
     /** Whether a directory that moves between these parents leaves or enters a quota scope. */
@@ -294,11 +287,13 @@ public final class MountChanges {
         return state.record().authorities();
     }
 
-    /** Returns the cache of {@link Mounts.State#enclosingAuthorities}, or null if this transaction's own changes make it unusable. */
-    @Nullable
-    Map<Long, Long> enclosingAuthorities() {
+    /**
+     * Returns the memo of a fact that holds until the mount's row is written. Every change of a quota or an authority writes it, and so does every move
+     * of a directory across one. The memo caches nothing if this transaction's own changes may affect the fact.
+     */
+    <T> Memo<T> memoOfSettings(AncestorCache.Fact<T> fact) {
         admit();
-        return topologyChanged || state.version() == 0 ? null : state.enclosingAuthorities();
+        return topologyChanged || state.version() == 0 ? Memo.none() : changes.shared.ancestors.memo(fact, reads);
     }
 
     public void putAuthorities(List<SubtreeAuthority> all) {

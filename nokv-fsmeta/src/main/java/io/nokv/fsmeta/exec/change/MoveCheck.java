@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.Inodes;
@@ -26,11 +27,13 @@ final class MoveCheck {
     static void run(MountChanges m, long directory, long fromParent, long toParent) {
         SequencedSet<Long> from = new LinkedHashSet<>(List.of(fromParent));
         SequencedSet<Long> to = new LinkedHashSet<>(List.of(toParent));
+        Ancestors.Cursor aboveFrom = m.reads.ancestors().from(fromParent);
+        Ancestors.Cursor aboveTo = m.reads.ancestors().from(toParent);
         long ancestor = 0;
-        while (ancestor == 0 && !(Inodes.isRoot(from.getLast()) && Inodes.isRoot(to.getLast()))) {
-            ancestor = climb(m, to, from);
+        while (ancestor == 0 && !(Inodes.isRoot(aboveFrom.directory()) && Inodes.isRoot(aboveTo.directory()))) {
+            ancestor = climb(aboveTo, to, from);
             if (ancestor == 0) {
-                ancestor = climb(m, from, to);
+                ancestor = climb(aboveFrom, from, to);
             }
         }
         if (to.contains(directory)) {
@@ -48,15 +51,12 @@ final class MoveCheck {
     }
 
     /** Extends {@code path} by one directory. Returns that directory if {@code other} contains it, and otherwise 0. */
-    private static long climb(MountChanges m, SequencedSet<Long> path, Set<Long> other) {
-        if (Inodes.isRoot(path.getLast())) {
+    private static long climb(Ancestors.Cursor cursor, Set<Long> path, Set<Long> other) {
+        if (!cursor.up()) {
             return 0;
         }
-        long parent = m.reads.parentOf(path.getLast());
-        if (!path.add(parent)) {
-            throw m.reads.damaged("directory " + parent + " is part of a cycle of parent directories");
-        }
-        return other.contains(parent) ? parent : 0;
+        path.add(cursor.directory());
+        return other.contains(cursor.directory()) ? cursor.directory() : 0;
     }
 
     private static void checkBelow(MountChanges m, SequencedSet<Long> path, long ancestor) {

@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.memory.BoundedCache;
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -11,11 +13,9 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class PathDependencies {
     /** Further ancestors of a client's transaction are checked by row, because the transaction can spill such checks to disk. */
     private static final int MAX_ANCESTORS = 4_096;
+    private static final int ANCESTOR_BYTES = 40;
 
     /** An ancestor: a directory, or one name of a symlink. */
     private record Ancestor(long mount, long inode, long parent, @Nullable FileName name) {
@@ -52,7 +53,8 @@ public final class PathDependencies {
     private final SequencedSet<Ancestor> ancestors = new LinkedHashSet<>();
     private final List<byte[]> rows = new ArrayList<>();
     /** A cache of the directories whose whole path has been added. */
-    private final Set<Ancestor> walked = new HashSet<>();
+    private final BoundedCache<Ancestor, Boolean> walked = new BoundedCache<>(
+            MAX_ANCESTORS * (BoundedCache.ENTRY_BYTES + ANCESTOR_BYTES), (_, _) -> ANCESTOR_BYTES);
 
     PathDependencies(Txn txn, TxnRunner runner) {
         this.txn = txn;
@@ -78,7 +80,7 @@ public final class PathDependencies {
     public void onPathsOf(NamespaceReads reads, AncestorCache cache, List<Long> inodes) {
         List<Long> unknown = inodes.stream()
                 .filter(inode -> inode > 0 && !Inodes.isRoot(inode)
-                        && !walked.contains(Ancestor.of(reads.mount, inode)))
+                        && walked.get(Ancestor.of(reads.mount, inode)) == null)
                 .distinct().toList();
         RemoteReads remote = unknown.size() > 1 ? reads.remote() : null;
         if (remote != null) {
@@ -100,16 +102,16 @@ public final class PathDependencies {
     }
 
     private void walk(NamespaceReads reads, AncestorCache cache, long directory) {
-        if (walked.size() >= MAX_ANCESTORS) {
-            walked.clear();
-        }
         List<Ancestor> path = new ArrayList<>();
-        for (long at = directory; !Inodes.isRoot(at)
-                && walked.add(Ancestor.of(reads.mount, at)); at = cache.parentOf(reads, at)) {
-            path.add(Ancestor.of(reads.mount, at));
+        for (Ancestors.Cursor at = cache.ancestors(reads).from(directory); !Inodes.isRoot(at.directory())
+                && walked.get(Ancestor.of(reads.mount, at.directory())) == null; at.up()) {
+            path.add(Ancestor.of(reads.mount, at.directory()));
         }
         // The upper directories come first, because more transactions share them.
-        path.reversed().forEach(this::add);
+        for (Ancestor ancestor : path.reversed()) {
+            add(ancestor);
+            walked.put(ancestor, true);
+        }
     }
 
     private void add(Ancestor ancestor) {

@@ -2,8 +2,8 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.exec.read.DirectoryWalk;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
+import io.nokv.fsmeta.exec.read.SubtreeDirectories;
 import io.nokv.fsmeta.exec.read.TreeUsage;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.exec.support.Limits;
@@ -28,9 +28,9 @@ final class SubtreeUsage {
         InodeSet directories = new InodeSet();
         Map<Long, Integer> linkedNames = new LinkedHashMap<>();
         Usage moved = Usage.NONE;
-        DirectoryWalk walk = new DirectoryWalk(m.reads, directory, 0, state -> state.entries() > 0);
+        SubtreeDirectories walk = SubtreeDirectories.all(m.reads, directory, state -> state.entries() > 0);
         int count = 0;
-        for (DirectoryWalk.Visited at = walk.next(); at != null; at = walk.next()) {
+        for (SubtreeDirectories.Visited at = walk.next(); at != null; at = walk.next()) {
             m.txn.check(Keys.directory(m.mount, at.inode()));
             if (++count > Limits.MAX_TRANSACTION_KEYS || m.changes.isTooLarge()) {
                 throw new NamespaceException(Reason.TOO_LARGE,
@@ -38,8 +38,8 @@ final class SubtreeUsage {
                                 + Limits.MAX_TRANSACTION_KEYS + " directories; move it in smaller parts");
             }
             directories.add(at.inode());
-            moved = moved.plus(at.state().bytes(), at.state().inodes());
-            if (at.state().entries() > at.state().subdirectories()) {
+            moved = moved.plus(at.counts().bytes(), at.counts().inodes());
+            if (at.counts().entries() > at.counts().directories()) {
                 TreeUsage.forEachLinked(walk.reads(), at.inode(), inode -> linkedNames.merge(inode, 1, Integer::sum));
             }
         }

@@ -1,16 +1,15 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.TxnRunner;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -20,14 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TrashKnowledge {
     private static final List<Long> TREE_ROOTS = List.of(Inodes.TRASH, Inodes.RECLAIMED);
 
-    private record OfMount(TopicCache<Boolean> noTrees, TopicCache<Boolean> noOrphans,
-            TopicCache<Map<Long, Boolean>> places) {}
+    private record OfMount(TopicCache<Boolean> noTrees, TopicCache<Boolean> noOrphans) {}
 
     private final TxnRunner runner;
+    private final AncestorCache ancestors;
     private final ConcurrentHashMap<Long, OfMount> mounts = new ConcurrentHashMap<>();
 
-    public TrashKnowledge(TxnRunner runner) {
+    public TrashKnowledge(TxnRunner runner, AncestorCache ancestors) {
         this.runner = runner;
+        this.ancestors = ancestors;
     }
 
     private OfMount of(long mount) {
@@ -35,8 +35,7 @@ public final class TrashKnowledge {
         return known != null
                 ? known
                 : mounts.computeIfAbsent(mount, _ -> new OfMount(new TopicCache<>(runner, Topic.TRASH.of(mount)),
-                        new TopicCache<>(runner, Topic.ORPHANS.of(mount)),
-                        new TopicCache<>(runner, Topic.TRASH.of(mount))));
+                        new TopicCache<>(runner, Topic.ORPHANS.of(mount))));
     }
 
     /** Returns whether tables have nothing to leave out. The reads must see no uncommitted change of the trash. */
@@ -89,13 +88,13 @@ public final class TrashKnowledge {
         if (committed ? hasNoTrees(m.reads) : areEmpty(m.reads, TREE_ROOTS)) {
             return false;
         }
-        Map<Long, Boolean> known = committed ? places(m.reads) : new HashMap<>();
+        Memo<Boolean> known = committed ? places(m.reads) : Memo.none();
         return !Boolean.FALSE.equals(known.get(directory)) && m.reads.directory(directory) != null
-                && new WaysUp(m.reads, Inodes::isTrash, known).isBelow(directory);
+                && m.reads.ancestors().atOrBelow(Inodes::isTrash, known).test(directory);
     }
 
-    /** Returns the shared map of which directories are in the trash. The reads must see no uncommitted change of the trash. */
-    public Map<Long, Boolean> places(NamespaceReads reads) {
-        return of(reads.mount).places.get(reads.view.version(), ConcurrentHashMap::new);
+    /** Returns the shared memo of which directories are in the trash. The reads must see no uncommitted change of the trash. */
+    public Memo<Boolean> places(NamespaceReads reads) {
+        return ancestors.memo(AncestorCache.Fact.IN_TRASH, reads);
     }
 }

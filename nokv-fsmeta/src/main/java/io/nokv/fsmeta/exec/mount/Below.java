@@ -2,21 +2,18 @@ package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.tree.Ancestors;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.exec.read.WaysUp;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.Ancestry;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.stream.LongStream;
 
 /** Finds out by the I rows of a directory and those above it what it lies below. */
 public record Below(TxnRunner runner, Mounts mounts, String mount) implements Ancestry {
@@ -24,20 +21,17 @@ public record Below(TxnRunner runner, Mounts mounts, String mount) implements An
     public long[] pathUp(long directory, long version) {
         try {
             NamespaceReads reads = mounts.reads(runner.viewAt(version), mount);
-            LongStream.Builder path = LongStream.builder().add(directory);
-            long at = directory;
-            for (int depth = 0; !Inodes.isRoot(at); depth++) {
-                FoundInode found = reads.inode(at);
+            long[] path = Ancestors.of(mount, at -> {
+                FoundInode found = Inodes.isRoot(at) ? null : reads.inode(at);
                 if (found == null) {
-                    return new long[0];
+                    return Ancestors.NONE;
                 }
-                if (!(found.record() instanceof InodeRecord.Located located) || depth > Limits.MAX_DEPTH) {
+                if (!(found.record() instanceof InodeRecord.Located located)) {
                     throw reads.damaged("directory " + directory + " is not connected to the root");
                 }
-                at = located.parent();
-                path.add(at);
-            }
-            return path.build().toArray();
+                return located.parent();
+            }).path(directory);
+            return Inodes.isRoot(path[path.length - 1]) ? path : new long[0];
         } catch (NokvException e) {
             throw e.code() == FailureCode.VERSION_TOO_OLD
                     ? new NamespaceException(Reason.WATCH_EXPIRED, e.getMessage(), e)
@@ -56,7 +50,7 @@ public record Below(TxnRunner runner, Mounts mounts, String mount) implements An
     }
 
     @Override
-    public boolean isBelow(long directory, long root, long version, Map<Long, Boolean> cache) {
+    public boolean isBelow(long directory, long root, long version, Memo<Boolean> cache) {
         try {
             try {
                 return isBelow(runner.viewAt(version), directory, root, cache);
@@ -64,16 +58,17 @@ public record Below(TxnRunner runner, Mounts mounts, String mount) implements An
                 if (e.code() != FailureCode.VERSION_TOO_OLD) {
                     throw e;
                 }
-                return isBelow(runner.latest(), directory, root, new HashMap<>());
+                return isBelow(runner.latest(), directory, root, Memo.none());
             }
         } catch (NokvException e) {
             throw NamespaceException.of(e);
         }
     }
 
-    private boolean isBelow(View view, long directory, long root, Map<Long, Boolean> cache) {
+    private boolean isBelow(View view, long directory, long root, Memo<Boolean> cache) {
         NamespaceReads reads = mounts.reads(view, mount);
-        return reads.directory(directory) != null && new WaysUp(reads, at -> at == root, cache).isBelow(directory);
+        return reads.directory(directory) != null
+                && reads.ancestors().atOrBelow(at -> at == root, cache).test(directory);
     }
 
     @Override

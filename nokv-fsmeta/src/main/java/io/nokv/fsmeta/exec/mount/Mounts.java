@@ -33,7 +33,6 @@ import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -55,13 +54,8 @@ public final class Mounts {
      * The row of a mount.
      *
      * @param version of the row; 0 when the reading transaction wrote it
-     * @param enclosingAuthorities a cache: for a directory, the nearest one at or above it that has an authority, or 0
      */
-    public record State(MountRecord record, long version, Map<Long, Long> enclosingAuthorities) {
-        public State(MountRecord record, long version) {
-            this(record, version, new ConcurrentHashMap<>());
-        }
-    }
+    public record State(MountRecord record, long version) {}
 
     private final TxnRunner runner;
     private final Ports ports;

@@ -12,17 +12,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The quotas of a mount as they stand at one version of its mount row, and the scopes that enclose directories, as far
- * as they were asked for. Every change of a quota, and every move of a directory between scopes, puts the mount row; so
- * both stay right for as long as the row has this version. Thread-safe.
- */
+/** The quotas of a mount at one version of its mount row. Every change of a quota writes that row. Thread-safe. */
 public final class QuotaConfig {
-    private static final int MOST_KNOWN_DIRECTORIES = 100_000;
-
     public final long mountRowVersion;
     public final SortedMap<Long, QuotaRecord> quotas;
-    private final ConcurrentHashMap<Long, long[]> enclosing = new ConcurrentHashMap<>();
     /** Counters of scopes without limits that need not be read before a commit, each with a version at which it existed. */
     final ConcurrentHashMap<RowKey.Counter, Long> ampleCounters = new ConcurrentHashMap<>();
 
@@ -54,18 +47,6 @@ public final class QuotaConfig {
 
     public Usage limits(long scope) {
         return enforced(quotas.get(scope));
-    }
-
-    /** Null when the scopes around {@code directory} are not known yet. */
-    public long[] knownScopes(long directory) {
-        return enclosing.get(directory);
-    }
-
-    public void learnScopes(long directory, long[] scopes) {
-        if (enclosing.size() >= MOST_KNOWN_DIRECTORIES) {
-            enclosing.clear();
-        }
-        enclosing.put(directory, scopes);
     }
 
     /** Whether what is below the scope is being counted, so that its limits do not hold yet. */

@@ -1,9 +1,10 @@
 package io.nokv.fsmeta.exec.quota;
 
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 
 /** Which quota scopes enclose a directory. */
 public final class QuotaScopes {
@@ -13,18 +14,15 @@ public final class QuotaScopes {
 
     /** The scopes below the root that contain what is in {@code directory}, sorted: itself and those above. */
     public static long[] around(NamespaceReads reads, QuotaConfig config, long directory) {
-        long[] found = NONE;
-        int depth = 0;
-        for (long at = directory; !Inodes.isRoot(at); at = reads.parentOf(at)) {
-            if (config.quotas.containsKey(at)) {
-                found = Arrays.copyOf(found, found.length + 1);
-                found[found.length - 1] = at;
-            }
-            if (++depth > Limits.MAX_DEPTH) {
-                throw reads.damaged("directory " + directory + " is part of a cycle of parent directories");
-            }
-        }
-        Arrays.sort(found);
-        return found;
+        return around(reads, config, directory, Memo.none());
+    }
+
+    /** Works like {@link #around(NamespaceReads, QuotaConfig, long)}, with the results of earlier walks. The caller must not change the array. */
+    public static long[] around(NamespaceReads reads, QuotaConfig config, long directory, Memo<long[]> memo) {
+        return reads.ancestors().inherited(directory, at -> Inodes.isRoot(at) ? NONE : null, NONE,
+                (above, at) -> config.quotas.containsKey(at)
+                        ? LongStream.concat(Arrays.stream(above), LongStream.of(at)).sorted().toArray()
+                        : above,
+                memo);
     }
 }

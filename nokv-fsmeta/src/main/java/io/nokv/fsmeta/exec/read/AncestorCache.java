@@ -1,5 +1,8 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.base.memory.BoundedCache;
+import io.nokv.base.tree.Ancestors;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
 import io.nokv.fsmeta.record.Keys;
@@ -7,40 +10,99 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** A cache of the parents of directories, so that a walk up the tree reads no other region. {@link Topic#MOVES} invalidates it. Thread-safe. */
+/**
+ * The results of walks up the tree that all requests of a server share. One cache holds them for all mounts. Thread-safe.
+ *
+ * <p>There is one rule of invalidation. Each {@link Fact} names a {@link Topic}, and every commit that may change the fact for an existing directory
+ * announces that topic. A {@linkplain #memo memo} serves only the versions between two announcements. The entries of an outdated memo can no longer be
+ * reached, and are evicted in their turn. A transaction that has itself changed a fact must not use its shared memo.
+ */
 public final class AncestorCache {
-    private static final int MAX_DIRECTORIES = 100_000;
+    private static final long MAX_BYTES = 12 << 20;
+    private static final int KEY_BYTES = 24;
+
+    /** A property of directories that follows from their ancestors. {@code T} is the type of its values. */
+    public static final class Fact<T> {
+        private static final Fact<Long> PARENT = new Fact<>(Topic.MOVES, Long.class);
+        /** Whether the directory is in the trash. */
+        public static final Fact<Boolean> IN_TRASH = new Fact<>(Topic.TRASH, Boolean.class);
+        /** The quota scopes below the root that contain the directory's entries, sorted. */
+        public static final Fact<long[]> QUOTA_SCOPES = new Fact<>(Topic.SETTINGS, long[].class);
+        /** The nearest directory at or above it that has a subtree authority, or 0. */
+        public static final Fact<Long> AUTHORITY = new Fact<>(Topic.SETTINGS, Long.class);
+
+        private final Topic topic;
+        private final Class<T> type;
+
+        private Fact(Topic topic, Class<T> type) {
+            this.topic = topic;
+            this.type = type;
+        }
+    }
+
+    private record MountFact(long mount, Fact<?> fact) {}
+
+    /** A directory in one memo. */
+    private record Key(long generation, long directory) {}
 
     private final TxnRunner runner;
-    private final Map<Long, TopicCache<Map<Long, Long>>> mounts = new ConcurrentHashMap<>();
+    /** The number of the current memo of each fact. */
+    private final Map<MountFact, TopicCache<Long>> generations = new ConcurrentHashMap<>();
+    private final AtomicLong lastGeneration = new AtomicLong();
+    private final BoundedCache<Key, Object> values = new BoundedCache<>(MAX_BYTES,
+            (_, value) -> KEY_BYTES + switch (value) {
+                case Boolean _ -> 0;
+                case long[] scopes -> BoundedCache.LONG_BYTES + (long) Long.BYTES * scopes.length;
+                default -> BoundedCache.LONG_BYTES;
+            });
 
     public AncestorCache(TxnRunner runner) {
         this.runner = runner;
     }
 
+    /** Returns the shared memo of a fact at the version of {@code reads}. The reads must see no uncommitted change of that fact. */
+    public <T> Memo<T> memo(Fact<T> fact, NamespaceReads reads) {
+        MountFact key = new MountFact(reads.mount, fact);
+        TopicCache<Long> current = generations.get(key);
+        if (current == null) {
+            current = generations.computeIfAbsent(key, _ -> new TopicCache<>(runner, fact.topic.of(reads.mount)));
+        }
+        long generation = current.get(reads.view.version(), lastGeneration::incrementAndGet);
+        return new Memo<>() {
+            @Override
+            public @Nullable T get(long directory) {
+                return fact.type.cast(values.get(new Key(generation, directory)));
+            }
+
+            @Override
+            public void put(long directory, T value) {
+                values.put(new Key(generation, directory), value);
+            }
+        };
+    }
+
+    /** Returns walks that take their parents from {@link #parentOf}, so that they read no other region. They must start at a directory that exists. */
+    public Ancestors ancestors(NamespaceReads reads) {
+        return Ancestors.of(reads.mountName, directory -> parentOf(reads, directory));
+    }
+
     /** Returns whether {@link #parentOf} has a result for a number. That is also true of a cached directory that has since been removed. */
     public boolean exists(NamespaceReads reads, long directory) {
-        return parents(reads).containsKey(directory) || reads.inode(directory) != null;
+        return memo(Fact.PARENT, reads).get(directory) != null || reads.inode(directory) != null;
     }
 
-    private Map<Long, Long> parents(NamespaceReads reads) {
-        return mounts.computeIfAbsent(reads.mount, mount -> new TopicCache<>(runner, Topic.MOVES.of(mount)))
-                .get(reads.view.version(), ConcurrentHashMap::new);
-    }
-
-    /** Returns the parent of a directory that exists, or 0 for a root. */
+    /** Returns the parent of a directory that exists, or 0 for a root. It sees the moves of the reading transaction. */
     public long parentOf(NamespaceReads reads, long directory) {
         if (reads.view instanceof Txn txn && txn.written(Keys.inode(reads.mount, directory)) != null) {
             return reads.parentOf(directory);
         }
-        Map<Long, Long> parents = parents(reads);
+        Memo<Long> parents = memo(Fact.PARENT, reads);
         Long parent = parents.get(directory);
         if (parent == null) {
             parent = reads.parentOf(directory);
-            if (parents.size() >= MAX_DIRECTORIES) {
-                parents.clear();
-            }
             parents.put(directory, parent);
         }
         return parent;

@@ -93,33 +93,30 @@ public final class DirectoryCounts {
 
     /** Of {@code root} and the directories below, whose entries are at most {@code maxDepth} levels down (0: no limit). */
     public static Rows<DirectoryCount> below(NamespaceReads reads, long root, int maxDepth) {
-        DirectoryWalk walk = new DirectoryWalk(reads, root, maxDepth);
-        return rows(() -> {
-            DirectoryWalk.Visited visited = walk.next();
-            if (visited != null && walk.reads() != reads && visited.state().entries() != visited.state().inodes()) {
-                // The caller may read these entries for their sizes. This fetches them together with those of the next such directories.
-                DirectoryListing.read(walk.reads(), visited.inode(), null, 1);
-            }
-            return visited == null ? null : count(visited.inode(), visited.state());
-        }, () -> {});
+        return counts(reads, SubtreeDirectories.downTo(reads, root, maxDepth), true);
     }
 
     /** Returns counts that together cover the subtree of {@code root}. See {@link io.nokv.fsmeta.api.NamespaceView#totalsBelow}. */
     public static Rows<DirectoryCount> ofTotals(NamespaceReads reads, long root, LongFunction<DirectoryTotals> totals,
             boolean bytes) {
-        PrunedWalk walk = new PrunedWalk(reads, root, totals, below -> !bytes || !below.hasExtraNames());
+        return counts(reads, SubtreeDirectories.pruned(reads, root, totals, below -> !bytes || !below.hasExtraNames()),
+                bytes);
+    }
+
+    /** @param bytes whether the caller lists the directories whose counts have no sizes */
+    private static Rows<DirectoryCount> counts(NamespaceReads reads, SubtreeDirectories walk, boolean bytes) {
         return rows(() -> {
-            PrunedWalk.Part part = walk.next();
-            if (part == null) {
+            SubtreeDirectories.Visited at = walk.next();
+            if (at == null) {
                 return null;
             }
-            boolean unknown = part.counts().hasExtraNames();
+            boolean unknown = at.counts().hasExtraNames();
             if (bytes && unknown && walk.reads() != reads) {
                 // The caller will read these entries. This fetches them together with those of the next such directories.
-                DirectoryListing.read(walk.reads(), part.directory(), null, 1);
+                DirectoryListing.read(walk.reads(), at.inode(), null, 1);
             }
-            return new DirectoryCount(part.directory(), part.counts().entries(),
-                    unknown ? DirectoryCount.UNKNOWN : part.counts().bytes());
+            return new DirectoryCount(at.inode(), at.counts().entries(),
+                    unknown ? DirectoryCount.UNKNOWN : at.counts().bytes());
         }, () -> {});
     }
 

@@ -4,6 +4,7 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -14,7 +15,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.support.InodeSet;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
@@ -418,16 +418,14 @@ public class NamespaceReads {
         throw damaged("directory " + directory + " has no parent");
     }
 
+    /** Returns the walks up the tree, which read the parents from this view. */
+    public Ancestors ancestors() {
+        return Ancestors.of(mountName, this::parentOf);
+    }
+
     /** The root above a directory: that of the mount, or one of what was removed. */
     public long rootOf(long directory) {
-        long at = directory;
-        for (int depth = 0; !Inodes.isRoot(at); depth++) {
-            if (depth > Limits.MAX_DEPTH) {
-                throw damaged("directory " + directory + " is part of a cycle of parent directories");
-            }
-            at = parentOf(at);
-        }
-        return at;
+        return ancestors().rootOf(directory);
     }
 
     /** The directories in which the inode has a name. */
@@ -444,27 +442,7 @@ public class NamespaceReads {
     /** "/a/b" of one name of the inode. */
     public byte[] pathOf(long inode) {
         List<FileName> names = new ArrayList<>();
-        long at = inode;
-        while (!Inodes.isRoot(at)) {
-            FoundInode found = inode(at);
-            if (found == null) {
-                throw noInode(at);
-            }
-            if (found.record instanceof InodeRecord.Located located) {
-                names.add(located.name());
-                at = located.parent();
-            } else {
-                RowKey.LinkName name = firstName(at);
-                if (name == null) {
-                    throw noName(at);
-                }
-                names.add(name.name());
-                at = name.parent();
-            }
-            if (names.size() > Limits.MAX_DEPTH) {
-                throw damaged("inode " + inode + " is part of a cycle of parent directories");
-            }
-        }
+        long at = Ancestors.of(mountName, child -> addName(child, names)).rootOf(inode);
         if (at == Inodes.RECLAIMED) {
             throw noInode(inode);
         }
@@ -479,5 +457,26 @@ public class NamespaceReads {
             path.u8('/').raw(names.get(i).bytes());
         }
         return names.isEmpty() ? new byte[]{'/'} : path.toBytes();
+    }
+
+    /** Adds one name of an inode to {@code names}, and returns the directory that has it. A root has neither. */
+    private long addName(long inode, List<FileName> names) {
+        if (Inodes.isRoot(inode)) {
+            return Ancestors.NONE;
+        }
+        FoundInode found = inode(inode);
+        if (found == null) {
+            throw noInode(inode);
+        }
+        if (found.record instanceof InodeRecord.Located located) {
+            names.add(located.name());
+            return located.parent();
+        }
+        RowKey.LinkName name = firstName(inode);
+        if (name == null) {
+            throw noName(inode);
+        }
+        names.add(name.name());
+        return name.parent();
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.exec.support.Limits;
@@ -13,7 +14,6 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -180,17 +180,16 @@ public final class RowPrefetch {
     }
 
     private void fetchAncestors(RemoteReads remote) {
-        Set<Long> seen = new HashSet<>(directories);
-        for (List<Long> level = List.copyOf(directories); !level.isEmpty();) {
-            List<Long> above = new ArrayList<>();
+        Ancestors.byLevel(directories, level -> {
+            remote.prefetch(level.stream().map(directory -> Keys.inode(reads.mount, directory)).toList());
+            List<Long> parents = new ArrayList<>();
             for (long directory : level) {
                 NamespaceReads.FoundInode row = reads.inode(directory);
-                if (row != null && row.record() instanceof InodeRecord.Located at && seen.add(at.parent())) {
-                    above.add(at.parent());
+                if (row != null && row.record() instanceof InodeRecord.Located at) {
+                    parents.add(at.parent());
                 }
             }
-            remote.prefetch(above.stream().map(directory -> Keys.inode(reads.mount, directory)).toList());
-            level = above;
-        }
+            return parents;
+        });
     }
 }

@@ -12,7 +12,10 @@ final class TrashedDirectories {
         InodeSet found = new InodeSet();
         for (long root : Inodes.ROOTS_OF_TRASH) {
             if (reads.directory(root) != null) {
-                DirectoryWalk.visit(reads, root, (directory, _) -> found.add(directory));
+                SubtreeDirectories walk = SubtreeDirectories.downTo(reads, root, 0);
+                for (SubtreeDirectories.Visited at = walk.next(); at != null; at = walk.next()) {
+                    found.add(at.inode());
+                }
             }
         }
         return found;

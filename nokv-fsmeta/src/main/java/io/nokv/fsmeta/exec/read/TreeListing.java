@@ -32,11 +32,11 @@ public final class TreeListing {
                     "a listing can request at most " + TreePage.MAX_XATTRS + " extended attributes, not "
                             + xattrs.size());
         }
-        KeyWalk walk = new KeyWalk(reads, directory, range);
+        SubtreeKeys walk = new SubtreeKeys(reads, directory, range);
         List<TreePage.Item> items = new ArrayList<>();
-        List<KeyWalk.Leaf> piece = new ArrayList<>();
+        List<SubtreeKeys.Leaf> piece = new ArrayList<>();
         long bytes = 0;
-        KeyWalk.Leaf leaf = walk.next();
+        SubtreeKeys.Leaf leaf = walk.next();
         while (leaf != null && items.size() < limit) {
             piece.clear();
             // Values are read for few entries at a time, since they may be large.
@@ -55,10 +55,11 @@ public final class TreeListing {
         return new TreePage(items, leaf == null ? null : leaf.key(), reads.view.version());
     }
 
-    private static List<TreePage.Item> items(NamespaceReads reads, List<KeyWalk.Leaf> leaves, List<XattrName> names) {
-        List<Entry> entries = EntryBatch.entries(reads, leaves.stream().map(KeyWalk.Leaf::found).toList());
+    private static List<TreePage.Item> items(NamespaceReads reads, List<SubtreeKeys.Leaf> leaves,
+            List<XattrName> names) {
+        List<Entry> entries = EntryBatch.entries(reads, leaves.stream().map(SubtreeKeys.Leaf::found).toList());
         List<byte[]> keys = new ArrayList<>(leaves.size() * names.size());
-        for (KeyWalk.Leaf leaf : leaves) {
+        for (SubtreeKeys.Leaf leaf : leaves) {
             names.forEach(name -> keys.add(Keys.xattr(reads.mount, leaf.found().inode(), name)));
         }
         List<byte[]> rows = keys.isEmpty() ? List.of() : reads.view.multiGet(keys);

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Slice;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +37,12 @@ public final class TreeUsage {
     private long bytes;
     /** Hard-linked inodes with names here that are charged outside. */
     private final InodeSet fromOutside = new InodeSet();
-    private final WaysUp ways;
+    private final LongPredicate isInside;
 
     private TreeUsage(NamespaceReads reads, long root) {
         this.reads = reads;
         this.root = root;
-        this.ways = new WaysUp(reads, directory -> directory == root);
+        this.isInside = reads.ancestors().atOrBelow(directory -> directory == root, Memo.ofBooleans());
     }
 
     /**
@@ -58,13 +60,14 @@ public final class TreeUsage {
         } else {
             boolean nothingOutside = totals != null && root == Namespace.ROOT_INODE
                     && totals.apply(Inodes.TRASH).inodes() == 0 && totals.apply(Inodes.RECLAIMED).inodes() == 0;
-            PrunedWalk walk = new PrunedWalk(reads, root, totals, below -> nothingOutside || !below.hasExtraNames());
+            SubtreeDirectories walk = SubtreeDirectories.pruned(reads, root, totals,
+                    below -> nothingOutside || !below.hasExtraNames());
             sum.reads = walk.reads();
-            for (PrunedWalk.Part at = walk.next(); at != null; at = walk.next()) {
+            for (SubtreeDirectories.Visited at = walk.next(); at != null; at = walk.next()) {
                 tick.run();
                 sum.add(at.counts());
                 if (!nothingOutside && at.counts().hasExtraNames()) {
-                    sum.addFromOutside(at.directory());
+                    sum.addFromOutside(at.inode());
                 }
             }
         }
@@ -137,7 +140,7 @@ public final class TreeUsage {
             if (found == null || !(found.record() instanceof InodeRecord.Whole whole)) {
                 throw reads.damaged("a directory entry refers to inode " + linked.get(i) + ", which has no attributes");
             }
-            if (!ways.isBelow(whole.home()) && fromOutside.add(linked.get(i))) {
+            if (!isInside.test(whole.home()) && fromOutside.add(linked.get(i))) {
                 files++;
                 bytes += whole.body().size();
             }

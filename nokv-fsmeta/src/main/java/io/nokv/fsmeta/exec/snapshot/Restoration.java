@@ -199,10 +199,7 @@ final class Restoration {
         if (orTrash && fromItself) {
             return new TreeOrigin(reads, then.top()).has(directory);
         }
-        long at = directory;
-        while (at != then.top() && !Inodes.isRoot(at)) {
-            at = reads.parentOf(at);
-        }
+        long at = reads.ancestors().nearestOrRoot(directory, above -> above == then.top());
         return at == then.top() || orTrash && at == Inodes.TRASH && reads.rootOf(then.top()) != at;
     }
 

@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.port.Ports;
+import io.nokv.base.tree.Listing;
+import io.nokv.base.tree.NameOrderWalk;
+import io.nokv.base.tree.TreeWalk.Step;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
@@ -23,20 +26,16 @@ import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.read.DirectoryListing;
-import io.nokv.fsmeta.exec.read.EntryBatch;
+import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.request.Transactions;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,41 +58,51 @@ public final class SubtreeClone {
     private static final int MODE = 0700;
 
     /** A directory that is being copied. */
-    private final class Level {
-        final long source;
+    private static final class Level implements Listing<Level> {
+        private final DentryListing source;
         final long mtimeNs;
         /** Known when the transaction that makes it has run. */
         long copy;
-        private FileName after;
-        private final Deque<NamespaceReads.Found> page = new ArrayDeque<>();
-        private final Deque<Entry> entries = new ArrayDeque<>();
-        private boolean more = true;
+        /** The current entry. */
+        Item item;
 
-        Level(Attributes source, long copy) {
-            this.source = source.inode();
-            this.mtimeNs = source.mtimeNs();
+        Level(DentryListing source, Attributes attributes, long copy) {
+            this.source = source;
+            this.mtimeNs = attributes.mtimeNs();
             this.copy = copy;
         }
 
-        /** Null at the end. */
-        Item next() {
-            if (page.isEmpty() && more) {
-                DirectoryListing.Page read = DirectoryListing.read(walk, source, after, Limits.BATCH);
-                page.addAll(read.dentries());
-                entries.addAll(EntryBatch.entries(walk, read.dentries()));
-                more = read.more();
-                after = page.isEmpty() ? after : page.peekLast().name();
+        @Override
+        public long directory() {
+            return source.directory();
+        }
+
+        @Override
+        public Position advance() {
+            Position position = source.advance();
+            if (position != Position.END) {
+                DentryRecord dentry = source.dentry().record();
+                boolean mayHaveXattrs = !(dentry instanceof DentryRecord.Embedded e) || e.body().hasXattrs();
+                boolean mayHaveContent = !(dentry instanceof DentryRecord.Embedded file) || file.body().hasContent();
+                Entry entry = source.entry();
+                item = new Item(this, entry, mayHaveXattrs, mayHaveContent,
+                        position == Position.DIRECTORY
+                                ? new Level(source.subdirectory(), entry.attributes(), 0)
+                                : null);
             }
-            if (page.isEmpty()) {
-                return null;
-            }
-            NamespaceReads.Found dentry = page.poll();
-            boolean mayHaveXattrs = !(dentry.record() instanceof DentryRecord.Embedded e) || e.body().hasXattrs();
-            boolean mayHaveContent = !(dentry.record() instanceof DentryRecord.Embedded file)
-                    || file.body().hasContent();
-            Entry entry = entries.remove();
-            return new Item(this, entry, mayHaveXattrs, mayHaveContent,
-                    dentry.isDirectory() ? new Level(entry.attributes(), 0) : null);
+            return position;
+        }
+
+        @Override
+        public Level subdirectory() {
+            return item.below;
+        }
+
+        @Override
+        public void close() {
+            // A parent still refers to this level, which must not retain the levels below it.
+            item = null;
+            source.close();
         }
     }
 
@@ -116,7 +125,6 @@ public final class SubtreeClone {
     private final FileName name;
     private final LongConsumer progress;
 
-    private final Deque<Level> levels = new ArrayDeque<>();
     /** The copies of hard-linked inodes. */
     private final Draft<Long, Long> linked = new Draft<>();
     /** The contents of the items that are being copied, by inode. */
@@ -186,10 +194,11 @@ public final class SubtreeClone {
 
     private long build(FileName keeper) {
         long kept = transactions.run(changes -> begin(changes, keeper)).value();
-        levels.push(new Level(from.reads.getAttr(from.top()), top));
-        while (!levels.isEmpty()) {
+        NameOrderWalk<Level> levels = new NameOrderWalk<>(mount,
+                new Level(DentryListing.whole(() -> walk, from.top()), from.reads.getAttr(from.top()), top), 0);
+        while (!levels.isDone()) {
             progress.accept(copied);
-            List<Item> some = some();
+            List<Item> some = some(levels);
             RowPrefetch sources = new RowPrefetch(from.reads);
             some.stream().filter(Item::mayHaveXattrs).forEach(item -> sources.inode(item.entry.inode()));
             sources.run();
@@ -224,21 +233,17 @@ public final class SubtreeClone {
         return kept;
     }
 
-    private List<Item> some() {
+    private List<Item> some(NameOrderWalk<Level> levels) {
         List<Item> some = new ArrayList<>(STEPS);
         int steps = 0;
-        while (steps < STEPS && !levels.isEmpty()) {
-            Level level = levels.peek();
-            Item next = level.next();
-            steps += next != null && next.mayHaveXattrs && walk == from.reads ? WITH_XATTRS : 1;
-            if (next == null) {
-                levels.pop();
-                some.add(new Item(level, null, false, false, null));
-            } else {
+        while (steps < STEPS && !levels.isDone()) {
+            Step step = levels.next();
+            if (step != Step.ENTER) {
+                Item next = step == Step.ENTRY
+                        ? levels.listing().item
+                        : new Item(levels.listing(), null, false, false, null);
+                steps += next.mayHaveXattrs && walk == from.reads ? WITH_XATTRS : 1;
                 some.add(next);
-                if (next.below != null) {
-                    levels.push(next.below);
-                }
             }
         }
         return some;

@@ -1,22 +1,21 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Difference.Kind;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.exec.read.DirectoryListing;
+import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
-import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison.Found;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Gatherers;
 
 /**
@@ -32,7 +31,7 @@ final class TrashedExtras {
 
     /** Returns a REMOVED difference for each such entry below the directories that {@code differences} bring back. */
     static List<Found> of(List<Found> differences, NamespaceReads now, TreeSide then, Runnable tick) {
-        WaysUp trash = new WaysUp(now, directory -> directory == Inodes.TRASH);
+        LongPredicate isInTrash = now.ancestors().atOrBelow(directory -> directory == Inodes.TRASH, Memo.ofBooleans());
         Deque<Directory> pending = new ArrayDeque<>();
         for (List<Found> batch : differences.stream()
                 .filter(row -> row.kind() == Kind.CREATED && row.type() == FileType.DIRECTORY)
@@ -40,7 +39,7 @@ final class TrashedExtras {
             RowPrefetch rows = new RowPrefetch(now).ancestors(true);
             batch.forEach(row -> rows.inode(row.inode()));
             rows.run();
-            batch.stream().filter(row -> now.directory(row.inode()) != null && trash.isBelow(row.inode()))
+            batch.stream().filter(row -> now.directory(row.inode()) != null && isInTrash.test(row.inode()))
                     .forEach(row -> pending.add(new Directory(row.inode(), row.after())));
         }
         int prefetched = 0;
@@ -50,29 +49,26 @@ final class TrashedExtras {
                 prefetched = prefetch(pending, now, then.reads) - 1;
             }
             Directory directory = pending.remove();
-            FileName after = null;
-            DirectoryListing.Page page;
-            do {
+            DentryListing entries = DentryListing.whole(() -> {
                 tick.run();
-                page = DirectoryListing.read(now, directory.inode, after, Limits.BATCH);
-                for (NamespaceReads.Found entry : page.dentries()) {
-                    after = entry.name();
-                    NamespaceReads.Found wanted = then.hasDirectory(directory.inode)
-                            ? then.reads.dentry(directory.inode, entry.name())
-                            : null;
-                    if (wanted != null && wanted.inode() == entry.inode()) {
-                        continue;
-                    }
-                    Place place = new Place(directory.inode, entry.name(),
-                            TreeSide.below(directory.place.path(), entry.name()));
-                    boolean inTree = then.state(entry.inode()) != null;
-                    extras.add(new Found(Kind.REMOVED, entry.inode(), entry.record().type(), place, null, Set.of(),
-                            true, inTree));
-                    if (entry.isDirectory() && !inTree) {
-                        pending.add(new Directory(entry.inode(), place));
-                    }
+                return now;
+            }, directory.inode);
+            for (NamespaceReads.Found entry = entries.next(); entry != null; entry = entries.next()) {
+                NamespaceReads.Found wanted = then.hasDirectory(directory.inode)
+                        ? then.reads.dentry(directory.inode, entry.name())
+                        : null;
+                if (wanted != null && wanted.inode() == entry.inode()) {
+                    continue;
                 }
-            } while (page.more());
+                Place place = new Place(directory.inode, entry.name(),
+                        TreeSide.below(directory.place.path(), entry.name()));
+                boolean inTree = then.state(entry.inode()) != null;
+                extras.add(new Found(Kind.REMOVED, entry.inode(), entry.record().type(), place, null, Set.of(),
+                        true, inTree));
+                if (entry.isDirectory() && !inTree) {
+                    pending.add(new Directory(entry.inode(), place));
+                }
+            }
         }
         return extras;
     }

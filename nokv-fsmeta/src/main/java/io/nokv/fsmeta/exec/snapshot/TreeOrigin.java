@@ -1,28 +1,19 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
-import java.util.HashSet;
-import java.util.Set;
 
 /** What belongs to a tree: what is in it, and what was removed from it and is in the trash. */
 record TreeOrigin(NamespaceReads reads, long top) {
     boolean has(long directory) {
-        Set<Long> removed = new HashSet<>();
-        long at = directory;
-        while (at != top && at != 0 && !Inodes.isRoot(at)) {
+        // Earlier releases let users write the origin of a removed tree, so the way up can be a cycle.
+        return directory != 0 && Ancestors.endingAtCycles(at -> {
             long parent = reads.parentOf(at);
-            if (parent != Inodes.TRASH) {
-                at = parent;
-            } else if (removed.add(at)) {
-                at = removedFrom(at);
-            } else {
-                return false; // Somebody wrote a circle.
-            }
-        }
-        return at == top;
+            return parent == Inodes.TRASH ? removedFrom(at) : parent;
+        }).nearestOrRoot(directory, at -> at == top) == top;
     }
 
     /** Of a directory in the trash: where its entry was; 0 when that is not known, or not there any more. */

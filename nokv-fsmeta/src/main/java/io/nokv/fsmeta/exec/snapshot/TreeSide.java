@@ -2,14 +2,15 @@ package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.tree.Ancestors;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
-import io.nokv.fsmeta.exec.read.DirectoryListing;
+import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.exec.read.TreeWalk;
-import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.exec.read.SubtreeEntries;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
@@ -17,7 +18,9 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.View;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,8 @@ import java.util.function.LongFunction;
 
 /** A directory with everything below at one version, asked about single inodes. Not thread-safe. */
 public final class TreeSide {
-    private static final int MOST_PATHS = 100_000;
+    private static final long MAX_PATHS_BYTES = 10 << 20;
+    private static final int ARRAY_BYTES = 16;
     /** The path of a directory elsewhere. */
     private static final byte[] ELSEWHERE = {'/'};
 
@@ -51,7 +55,7 @@ public final class TreeSide {
     final NamespaceReads reads;
     private final long top;
     /** Of directories, as far as they were asked for. */
-    private final Map<Long, byte[]> paths = new HashMap<>();
+    private final Memo<byte[]> paths = Memo.bounded(MAX_PATHS_BYTES, path -> ARRAY_BYTES + path.length);
 
     /** NOT_FOUND, NOT_A_DIRECTORY. */
     public TreeSide(NamespaceReads reads, long top) {
@@ -162,14 +166,12 @@ public final class TreeSide {
     void readPaths(List<Long> inodes) {
         Map<Long, FoundInode> rows = new HashMap<>();
         List<Long> directories = inodes.stream().filter(Inodes::mayBeDirectory).distinct().toList();
-        List<Long> level = directories;
-        while (!level.isEmpty()) {
-            List<Long> unknown = level.stream().distinct()
-                    .filter(at -> at != top && !Inodes.isRoot(at) && !paths.containsKey(at) && !rows.containsKey(at))
+        Ancestors.byLevel(directories, level -> {
+            List<Long> unknown = level.stream().filter(at -> at != top && !Inodes.isRoot(at) && paths.get(at) == null)
                     .toList();
             List<byte[]> keys = unknown.stream().map(at -> Keys.inode(reads.mount, at)).toList();
             List<View.Versioned> found = keys.isEmpty() ? List.of() : reads.view.multiGetVersioned(keys);
-            level = new ArrayList<>();
+            List<Long> parents = new ArrayList<>();
             for (int i = 0; i < keys.size(); i++) {
                 View.Versioned row = found.get(i);
                 InodeRecord record = row == null
@@ -177,10 +179,11 @@ public final class TreeSide {
                         : NamespaceReads.decoded(keys.get(i), row.value(), InodeRecord::decode);
                 rows.put(unknown.get(i), row == null ? null : new FoundInode(record, row.version()));
                 if (record instanceof InodeRecord.Located located) {
-                    level.add(located.parent());
+                    parents.add(located.parent());
                 }
             }
-        }
+            return parents;
+        });
         directories
                 .forEach(directory -> pathOf(directory, at -> rows.containsKey(at) ? rows.get(at) : reads.inode(at)));
     }
@@ -191,33 +194,20 @@ public final class TreeSide {
     }
 
     private byte[] pathOf(long directory, LongFunction<FoundInode> inodes) {
-        List<Long> way = new ArrayList<>();
-        List<FileName> names = new ArrayList<>();
-        long at = directory;
-        byte[] path = null;
-        while (path == null) {
-            path = at == top ? Bytes.EMPTY : Inodes.isRoot(at) ? ELSEWHERE : paths.get(at);
-            if (path == null) {
-                FoundInode found = inodes.apply(at);
-                if (found == null && way.isEmpty()) {
-                    path = ELSEWHERE;
-                } else if (found != null && found.record() instanceof InodeRecord.Located located
-                        && way.size() < Limits.MAX_DEPTH) {
-                    way.add(at);
-                    names.add(located.name());
-                    at = located.parent();
-                } else {
-                    throw reads.damaged("directory " + directory + " is not connected to a root");
-                }
+        // The walk reads the names on its way up, and the paths are built on the way back.
+        Deque<FileName> names = new ArrayDeque<>();
+        byte[] path = Ancestors.of(reads.mountName, at -> {
+            FoundInode found = inodes.apply(at);
+            if (found == null && at == directory) {
+                return Ancestors.NONE;
             }
-        }
-        if (paths.size() > MOST_PATHS) {
-            paths.clear();
-        }
-        for (int i = way.size() - 1; i >= 0; i--) {
-            path = path == ELSEWHERE ? path : below(path, names.get(i));
-            paths.put(way.get(i), path);
-        }
+            if (found == null || !(found.record() instanceof InodeRecord.Located located)) {
+                throw reads.damaged("directory " + directory + " is not connected to a root");
+            }
+            names.push(located.name());
+            return located.parent();
+        }).inherited(directory, at -> at == top ? Bytes.EMPTY : Inodes.isRoot(at) ? ELSEWHERE : null, ELSEWHERE,
+                (above, _) -> above == ELSEWHERE ? above : below(above, names.pop()), paths);
         return path == ELSEWHERE ? null : path;
     }
 
@@ -229,7 +219,7 @@ public final class TreeSide {
 
     /** Visits every name below the top, but no more than {@code most}; false when there are others. */
     boolean visit(long most, Visitor visitor) {
-        try (TreeWalk walk = new TreeWalk(reads, top, 0)) {
+        try (SubtreeEntries walk = new SubtreeEntries(reads, top, 0)) {
             long visited = 0;
             for (TreeEntry next = walk.next(); next != null; next = walk.next()) {
                 if (visited++ == most) {
@@ -244,15 +234,9 @@ public final class TreeSide {
     /** The inodes that {@code directory} has names for. */
     List<Long> entries(long directory) {
         List<Long> entries = new ArrayList<>();
-        FileName after = null;
-        boolean more = true;
-        while (more) {
-            DirectoryListing.Page page = DirectoryListing.read(reads, directory, after, Limits.BATCH);
-            for (Found found : page.dentries()) {
-                entries.add(found.inode());
-                after = found.name();
-            }
-            more = page.more();
+        DentryListing listing = DentryListing.whole(() -> reads, directory);
+        for (Found found = listing.next(); found != null; found = listing.next()) {
+            entries.add(found.inode());
         }
         return entries;
     }

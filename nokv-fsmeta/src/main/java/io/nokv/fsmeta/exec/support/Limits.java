@@ -20,9 +20,6 @@ public final class Limits {
     /** The number of column indexes that each allow a transaction {@link #MAX_TRANSACTION_KEYS} more keys. */
     public static final int MAX_ALLOWED_INDEXES = 7;
 
-    /** Deeper than any tree that can be built by paths; a longer chain of parents is a cycle. */
-    public static final int MAX_DEPTH = 1 << 20;
-
     /** Rows fetched together by streaming reads. */
     public static final int BATCH = 256;
 

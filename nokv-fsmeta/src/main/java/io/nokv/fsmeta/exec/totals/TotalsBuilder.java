@@ -3,8 +3,8 @@ package io.nokv.fsmeta.exec.totals;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.read.DirectoryWalk;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.SubtreeDirectories;
 import io.nokv.fsmeta.exec.support.TotalsOptions;
 import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.record.Inodes;
@@ -63,14 +63,14 @@ final class TotalsBuilder {
     }
 
     private boolean sum(NamespaceReads reads, long root, BooleanSupplier shouldStop) {
-        DirectoryWalk walk = new DirectoryWalk(reads, root, 0, _ -> false);
-        for (DirectoryWalk.Visited at = walk.next(); at != null; at = walk.next()) {
+        SubtreeDirectories walk = SubtreeDirectories.all(reads, root, _ -> false);
+        for (SubtreeDirectories.Visited at = walk.next(); at != null; at = walk.next()) {
             if (shouldStop.getAsBoolean()) {
                 return false;
             }
             ports.scheduler().makeWay();
-            finishBelow(at.parent());
-            open.push(new Open(at.inode(), DirectoryTotals.of(at.parent(), at.state())));
+            finishBelow(at.counts().parent());
+            open.push(new Open(at.inode(), at.counts()));
         }
         finishBelow(0);
         return true;

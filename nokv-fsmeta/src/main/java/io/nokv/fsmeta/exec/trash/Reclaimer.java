@@ -2,6 +2,8 @@ package io.nokv.fsmeta.exec.trash;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.base.tree.NameOrderWalk;
+import io.nokv.base.tree.TreeWalk.Step;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
@@ -18,7 +20,7 @@ import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.read.DirectoryListing;
+import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.TreeReadAhead;
@@ -26,7 +28,6 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
@@ -36,13 +37,10 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
@@ -66,32 +64,6 @@ public final class Reclaimer {
     private static final long LEASE_CHECK_MILLIS = JobLeases.RENEWAL_NANOS / NANOS_PER_MILLI;
     /** The minimum time in the trash of an entry that a restore displaced, so that a restore that was fenced can be repeated. */
     private static final long DISPLACED_MILLIS = 24 * 3_600_000L;
-
-    /** A directory whose entries go. */
-    private static final class Level {
-        /** Null for the root. */
-        final Found directory;
-        final long inode;
-        private final Deque<Found> page = new ArrayDeque<>();
-        private FileName after;
-        private boolean more = true;
-
-        Level(Found directory, long inode) {
-            this.directory = directory;
-            this.inode = inode;
-        }
-
-        /** Null at the end. */
-        Found next(Supplier<NamespaceReads> latest) {
-            if (page.isEmpty() && more) {
-                DirectoryListing.Page read = DirectoryListing.read(latest.get(), inode, after, Limits.BATCH);
-                page.addAll(read.dentries());
-                more = read.more();
-                after = page.isEmpty() ? null : page.peekLast().name();
-            }
-            return page.poll();
-        }
-    }
 
     private final TxnRunner runner;
     private final Ports ports;
@@ -157,7 +129,7 @@ public final class Reclaimer {
     private boolean deleteCopy(Mounts.Registered mount, FileName name) {
         Found holder = latest(mount).dentry(Inodes.TRASH, name);
         if (holder != null) {
-            reclaim(mount, new Level(holder, holder.inode()), 0, worker::isClosed);
+            reclaim(mount, holder, holder.inode(), 0, worker::isClosed);
         }
         return holder != null;
     }
@@ -213,9 +185,8 @@ public final class Reclaimer {
         }
         long due = NEVER;
         View view = runner.latest();
-        Level trash = new Level(null, Inodes.TRASH);
-        for (Found next = trash.next(() -> latest(mount)); next != null
-                && !worker.shouldStop(mount); next = trash.next(() -> latest(mount))) {
+        DentryListing trash = DentryListing.whole(() -> latest(mount), Inodes.TRASH);
+        for (Found next = trash.next(); next != null && !worker.shouldStop(mount); next = trash.next()) {
             long removedAt = ((DentryRecord.Embedded) next.record()).body().createdNs() / NANOS_PER_MILLI;
             long lifetime = next.name().toString().contains(RemoveSubtreePrimitive.DISPLACED)
                     ? Math.max(options.trashMillis(), DISPLACED_MILLIS)
@@ -248,14 +219,14 @@ public final class Reclaimer {
 
     private void reclaim(Mounts.Registered mount, long root) {
         if (!worker.shouldStop(mount) && latest(mount).directory(root) != null) {
-            reclaim(mount, new Level(null, root), REST, () -> worker.shouldStop(mount));
+            reclaim(mount, null, root, REST, () -> worker.shouldStop(mount));
         }
     }
 
-    /** Deletes everything below {@code top}, and then {@code top} itself unless it is a root. */
-    private void reclaim(Mounts.Registered mount, Level top, int rest, BooleanSupplier shouldStop) {
+    /** Deletes everything below {@code top}, and then its entry {@code holder}, which is null for a root. */
+    private void reclaim(Mounts.Registered mount, Found holder, long top, int rest, BooleanSupplier shouldStop) {
         if (latest(mount).remote() == null) {
-            reclaim(mount, top, () -> latest(mount), STEPS, rest, shouldStop);
+            reclaim(mount, holder, DentryListing.whole(() -> latest(mount), top), STEPS, rest, shouldStop);
             return;
         }
         boolean done = false;
@@ -263,31 +234,30 @@ public final class Reclaimer {
             NamespaceReads reads = TreeReadAhead.of(latest(mount), 0);
             long end = ports.clock().monotonicNanos() + WALK_NANOS;
             try (History.Retention _ = runner.history().retain(reads.view.version(), "reclaimer")) {
-                done = reclaim(mount, new Level(top.directory, top.inode), () -> reads, REMOTE_STEPS, rest,
+                done = reclaim(mount, holder, DentryListing.whole(() -> reads, top), REMOTE_STEPS, rest,
                         () -> shouldStop.getAsBoolean() || ports.clock().monotonicNanos() - end > 0);
             }
         }
     }
 
     /** Returns whether it has deleted everything. It stops only between two transactions. */
-    private boolean reclaim(Mounts.Registered mount, Level top, Supplier<NamespaceReads> reads, int maxSteps, int rest,
+    private boolean reclaim(Mounts.Registered mount, Found holder, DentryListing top, int maxSteps, int rest,
             BooleanSupplier shouldStop) {
         List<Mutation> steps = new ArrayList<>();
-        Deque<Level> levels = new ArrayDeque<>();
-        levels.push(top);
-        while (!levels.isEmpty()) {
-            Found next = levels.peek().next(reads);
-            if (next != null && next.isDirectory()) {
-                levels.push(new Level(next, next.inode()));
+        NameOrderWalk<DentryListing> walk = new NameOrderWalk<>(mount.name(), top, 0);
+        while (!walk.isDone()) {
+            Step step = walk.next();
+            DentryListing at = walk.listing();
+            if (step == Step.ENTER || (step == Step.ENTRY && at.dentry().isDirectory())) {
                 continue;
             }
-            Found gone = next == null ? levels.pop().directory : next;
+            Found gone = step == Step.ENTRY ? at.dentry() : walk.isDone() ? holder : at.self();
             if (gone != null) {
                 steps.add(gone.isDirectory()
                         ? new Mutation.RemoveDir(mount.name(), gone.parent(), gone.name())
                         : new Mutation.Unlink(mount.name(), gone.parent(), gone.name()));
             }
-            if (steps.size() == maxSteps || levels.isEmpty()) {
+            if (steps.size() == maxSteps || walk.isDone()) {
                 apply(steps, rest);
                 steps.clear();
                 if (shouldStop.getAsBoolean()) {
@@ -295,7 +265,7 @@ public final class Reclaimer {
                 }
             }
         }
-        return levels.isEmpty();
+        return walk.isDone();
     }
 
     /** @param rest the length of the pause afterwards, as a multiple of the time worked */
