@@ -1,6 +1,7 @@
 package io.nokv.sql.exec.bounds;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.tree.PathBounds;
 import io.nokv.sql.expr.TextOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -81,11 +82,12 @@ public record PathRange(byte[] from, byte @Nullable [] to) {
     /** Returns the part of this range that starts with a prefix, without the prefix. Returns null if that part is empty. */
     @Nullable
     public PathRange below(byte[] prefix) {
-        boolean startsInside = Bytes.startsWith(from, prefix);
-        if (!endsAfter(prefix) || (!startsInside && Arrays.compareUnsigned(from, prefix) > 0)) {
-            return null;
-        }
-        return new PathRange(startsInside ? Arrays.copyOfRange(from, prefix.length, from.length) : Bytes.EMPTY,
-                to != null && Bytes.startsWith(to, prefix) ? Arrays.copyOfRange(to, prefix.length, to.length) : null);
+        PathBounds inside = bounds().below(prefix);
+        return inside == null ? null : new PathRange(inside.from(), inside.to());
+    }
+
+    /** Returns this range in the form that walks take. */
+    public PathBounds bounds() {
+        return new PathBounds(from, to);
     }
 }

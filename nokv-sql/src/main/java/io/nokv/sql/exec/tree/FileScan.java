@@ -247,7 +247,7 @@ public final class FileScan implements Operator {
             MountEntries.Plan scan = scanOfMount();
             if (scan != null && !scan.conditions().isEmpty() && MountEntries.canReplaceWalk(view, mount)) {
                 return new RareFiles(x, new MountEntries.Tree(view, mount, ""), scan,
-                        entries -> new PathOrderWalk(view, mount, Namespace.ROOT_INODE, "", PathRange.ALL,
+                        entries -> new FileWalk(view, mount, Namespace.ROOT_INODE, "", PathRange.ALL,
                                 options(entries, null, Long.MAX_VALUE), x::tick),
                         entries -> reader.rowsOf(entries, needed));
             }
@@ -255,18 +255,18 @@ public final class FileScan implements Operator {
             return walk(roots, options((block, i) -> BlockConditions.allHold(cheap, block, i), glob, depth));
         }
 
-        private PathOrderWalk.Options options(PathOrderWalk.Filter entries, @Nullable PathGlob glob, long depth) {
-            return new PathOrderWalk.Options(needed.fields(), needed.hasTarget(), entries, glob, depth);
+        private FileWalk.Options options(FileWalk.Filter entries, @Nullable PathGlob glob, long depth) {
+            return new FileWalk.Options(needed.fields(), needed.hasTarget(), entries, glob, depth);
         }
 
         private @Nullable Object value(@Nullable Expr bound) {
             return bound == null ? null : bound.eval(null, x);
         }
 
-        private Rows<FileRow> walk(Map<String, Long> roots, PathOrderWalk.Options options) {
+        private Rows<FileRow> walk(Map<String, Long> roots, FileWalk.Options options) {
             List<?> ranges = value(bounds.ranges) instanceof List<?> given ? given : List.of(PathRange.ALL);
             return FileRows.concat(ranges.iterator(),
-                    range -> FileRows.merge(roots.entrySet().stream().<Rows<FileRow>>map(root -> new PathOrderWalk(view,
+                    range -> FileRows.merge(roots.entrySet().stream().<Rows<FileRow>>map(root -> new FileWalk(view,
                             mount, root.getValue(), root.getKey(), (PathRange) range, options, x::tick)).toList()));
         }
 

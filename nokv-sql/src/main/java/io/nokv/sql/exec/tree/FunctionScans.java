@@ -24,6 +24,7 @@ import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.PathStart;
@@ -224,7 +225,7 @@ public final class FunctionScans {
             depth = depth == 0 ? most : Math.min(depth, most);
         }
         return new Located(tree.path.mount(), new SubtreeSource(tree.view, tree.path.mount(), tree.root,
-                tree.path.base(), depth, new BlockReader(call.function.columns(), call.columns),
+                tree.path.base(), depth, PathRange.ALL, null, new BlockReader(call.function.columns(), call.columns),
                 BlockConditions.bind(call.filter.cheap(), x, tree.path.mount()), x::tick));
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The files of a whole mount that pass a filter, in the order of their paths. It starts as a walk. If the walk finds very few matches, it
  * scans the mount instead and sorts the paths of the matches. If the scan finds many after all, the walk continues.
  */
-final class RareFiles implements Rows<FileRow>, PathOrderWalk.Filter {
+final class RareFiles implements Rows<FileRow>, FileWalk.Filter {
     /** The walk is abandoned if fewer than one in this many entries match. */
     private static final int ENTRIES_PER_MATCH = 1_000;
     /** Each match costs a lookup for every level of its path. */
@@ -38,7 +38,7 @@ final class RareFiles implements Rows<FileRow>, PathOrderWalk.Filter {
     private final List<Condition> conditions;
     private final Function<List<Entry>, List<FileRow>> toRows;
     private @Nullable Rows<FileRow> rows;
-    private final Function<PathOrderWalk.Filter, Rows<FileRow>> walk;
+    private final Function<FileWalk.Filter, Rows<FileRow>> walk;
     private long visited;
     private long matched;
     private boolean isPaused;
@@ -46,7 +46,7 @@ final class RareFiles implements Rows<FileRow>, PathOrderWalk.Filter {
     private String last = "";
 
     RareFiles(Execution x, MountEntries.Tree tree, MountEntries.Plan scan,
-            Function<PathOrderWalk.Filter, Rows<FileRow>> walk, Function<List<Entry>, List<FileRow>> toRows) {
+            Function<FileWalk.Filter, Rows<FileRow>> walk, Function<List<Entry>, List<FileRow>> toRows) {
         this.x = x;
         this.tree = tree;
         this.scan = scan;

@@ -1,0 +1,82 @@
+package io.nokv.sql.exec.tree;
+
+import io.nokv.base.tree.PathOrderWalk;
+import io.nokv.base.tree.TreeWalk.Step;
+import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.exec.bounds.PathRange;
+import io.nokv.sql.expr.PathGlob;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of {@code files} below one directory and within a range of paths, from a {@link PathOrderWalk}. */
+final class FileWalk implements Rows<FileRow> {
+    /**
+     * The parts of a walk's request that are the same in all directories.
+     *
+     * @param fields the attributes that the entries need, including the inode number and the type
+     * @param targets whether symlinks need their targets
+     * @param glob null to enter all directories
+     */
+    record Options(Set<Field> fields, boolean targets, Filter filter, @Nullable PathGlob glob, long maxDepth) {}
+
+    /** A test of entries before their paths are built. The walk enters directories whether or not they pass. */
+    interface Filter {
+        boolean accepts(EntryBlock block, int i);
+
+        /** Returns whether {@link FileWalk#next} should return null now. The next call continues the walk. */
+        default boolean pauses() {
+            return false;
+        }
+    }
+
+    private final Options options;
+    private final Runnable tick;
+    /** Null if no path below the directory is wanted. */
+    private final @Nullable PathOrderWalk<BlockListing> walk;
+
+    /** @param base the path of the directory; empty for the root */
+    FileWalk(NamespaceView view, String mount, long directory, String base, PathRange range, Options options,
+            Runnable tick) {
+        this.options = options;
+        this.tick = tick;
+        BlockListing root = BlockListing.root(
+                new BlockListing.Reads(view, mount, options.fields,
+                        whole -> view.scanBlocks(mount, EntryRange.of(whole), options.fields), options.glob, false),
+                directory, base, range);
+        int baseDepth = FileRow.depth(base);
+        this.walk = root == null || options.maxDepth <= baseDepth
+                ? null
+                : new PathOrderWalk<>(mount, root, (int) Math.min(options.maxDepth - baseDepth, Integer.MAX_VALUE));
+    }
+
+    @Override
+    public @Nullable FileRow next() {
+        while (walk != null && !walk.isDone() && !options.filter.pauses()) {
+            tick.run();
+            if (walk.next() != Step.ENTRY) {
+                continue;
+            }
+            BlockListing listing = walk.listing();
+            EntryBlock block = listing.block();
+            int i = listing.index();
+            if (options.filter.accepts(block, i)) {
+                return new FileRow(listing.path() + NameEscapes.escape(block.names(), block.nameFrom(i), block.nameTo(i)),
+                        listing.entry(options.targets), null);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void close() {
+        if (walk != null) {
+            walk.close();
+        }
+    }
+}
