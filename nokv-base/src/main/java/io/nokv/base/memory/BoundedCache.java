@@ -18,7 +18,7 @@ public final class BoundedCache<K, V> {
     public static final int ENTRY_BYTES = 48;
     /** The heap size of a {@link Long}. */
     public static final int LONG_BYTES = 16;
-    /** A large cache is divided into shards of at least this size, so that writers rarely wait and growing a hash table takes little time. */
+    /** A {@linkplain #sharded sharded} cache has shards of at least this size, so that writers rarely wait and growing a hash table takes little time. */
     private static final long MIN_SHARD_BYTES = 16L << 20;
     private static final int MAX_SHARDS = 64;
     /** One eviction passes at most this many recently read entries, which bounds the time of a write. */
@@ -145,9 +145,18 @@ public final class BoundedCache<K, V> {
     private final ToLongBiFunction<K, V> weigher;
 
     /** @param weigher returns the estimated heap size of a key and its value; the cache adds {@link #ENTRY_BYTES} */
-    @SuppressWarnings("unchecked") // Java cannot create a generic array.
     public BoundedCache(long limitBytes, ToLongBiFunction<K, V> weigher) {
-        this.shards = (Shard<K, V>[]) new Shard<?, ?>[Math.clamp(limitBytes / MIN_SHARD_BYTES, 1, MAX_SHARDS)];
+        this(limitBytes, weigher, 1);
+    }
+
+    /** Returns a cache of small entries that many threads write. Each of its shards has an equal part of the limit. */
+    public static <K, V> BoundedCache<K, V> sharded(long limitBytes, ToLongBiFunction<K, V> weigher) {
+        return new BoundedCache<>(limitBytes, weigher, Math.clamp(limitBytes / MIN_SHARD_BYTES, 1, MAX_SHARDS));
+    }
+
+    @SuppressWarnings("unchecked") // Java cannot create a generic array.
+    private BoundedCache(long limitBytes, ToLongBiFunction<K, V> weigher, int shardCount) {
+        this.shards = (Shard<K, V>[]) new Shard<?, ?>[shardCount];
         this.shardBytes = Math.min(limitBytes / shards.length, Integer.MAX_VALUE);
         this.weigher = weigher;
         for (int i = 0; i < shards.length; i++) {

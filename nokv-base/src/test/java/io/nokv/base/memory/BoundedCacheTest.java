@@ -17,7 +17,7 @@ class BoundedCacheTest {
     private static final long VALUE = ENTRY_BYTES - BoundedCache.ENTRY_BYTES;
 
     private static BoundedCache<Integer, Long> cache(long limitBytes) {
-        return new BoundedCache<>(limitBytes, (_, size) -> size);
+        return BoundedCache.sharded(limitBytes, (_, size) -> size);
     }
 
     private static long bytesOfKeys(BoundedCache<Integer, Long> cache, int keys) {

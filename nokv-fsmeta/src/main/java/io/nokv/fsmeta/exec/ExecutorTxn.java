@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
-import io.nokv.fsmeta.exec.change.BatchPrefetch;
+import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
@@ -89,7 +89,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public List<MutationResult> applyAll(List<Mutation> mutations) {
         return call(() -> {
-            BatchPrefetch.before(changes, mutations);
+            BatchSetup.before(changes, mutations);
             List<MutationResult> results = new ArrayList<>(mutations.size());
             SiblingBatch.applyAll(changes, mutations, results, () -> changes.limitMemory(savepoints),
                     mutation -> results.add(apply(mutation)));
@@ -217,7 +217,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         List<Mutation.SetAttr> unchanged = inodes.stream()
                 .map(inode -> new Mutation.SetAttr(mount, inode, null, null, null, null, null, null, null)).toList();
         call(() -> {
-            BatchPrefetch.before(changes, unchanged);
+            BatchSetup.before(changes, unchanged);
             for (Mutation.SetAttr each : unchanged) {
                 changes.limitMemory(savepoints);
                 changes.rewrite(each, notifies);

@@ -158,17 +158,17 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final Entry lookupPath(String mount, byte[] path, boolean followLast) {
-        return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, followLast));
+        return call(() -> PathWalk.lookup(reads(mount), sources.directories(), path, followLast));
     }
 
     @Override
     public final Entry lookupPath(String mount, byte[] path, boolean followLast, PathFilter filter) {
-        return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, followLast, filter));
+        return call(() -> PathWalk.lookup(reads(mount), sources.directories(), path, followLast, filter));
     }
 
     @Override
     public final Entry lookupPath(String mount, EntryPath path, PathFilter filter) {
-        return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, filter));
+        return call(() -> PathWalk.lookup(reads(mount), sources.directories(), path, filter));
     }
 
     @Override

@@ -278,12 +278,12 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
-        return read(mount, version, reads -> PathWalk.lookup(reads, parts.viewSources.hints(), path, followLast));
+        return read(mount, version, reads -> PathWalk.lookup(reads, parts.viewSources.directories(), path, followLast));
     }
 
     @Override
     public Stat stat(String mount, EntryPath path, long version) {
-        return read(mount, version, reads -> PathWalk.stat(reads, parts.viewSources.hints(), path));
+        return read(mount, version, reads -> PathWalk.stat(reads, parts.viewSources.directories(), path));
     }
 
     @Override

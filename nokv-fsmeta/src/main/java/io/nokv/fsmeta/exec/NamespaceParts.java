@@ -29,8 +29,8 @@ import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.quota.UsageConversion;
 import io.nokv.fsmeta.exec.quota.UsageReads;
 import io.nokv.fsmeta.exec.read.AncestorCache;
+import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.request.AsynchronousChanges;
 import io.nokv.fsmeta.exec.request.EarlierAnswers;
@@ -117,12 +117,12 @@ final class NamespaceParts {
                 trash, ancestors,
                 lockWaits, led, totals, this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash,
-                new PathHints(runner, options.ancestorCacheBytes()),
+                new DirectoryCache(runner, options.ancestorCacheBytes()),
                 ancestors, changeSets.liveSessions, changeSets.horizons, totals,
                 ColumnCache.open(runner, ports.clock(), options.columnCacheBytes(), options.columnPageRows()),
                 ports.memory().prefetches());
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
-                asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.hints());
+                asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.directories());
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);

@@ -8,12 +8,12 @@ import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.read.AncestorCache;
-import io.nokv.fsmeta.exec.read.PathHints;
+import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import org.jspecify.annotations.Nullable;
 
 /** The tables through which an {@link ExecutorView} reads the state of mounts. */
-record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, PathHints hints,
+record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, DirectoryCache directories,
         AncestorCache ancestors, LiveSessions sessions, Horizons horizons, SubtreeTotals totals,
         @Nullable ColumnCache columns, MemoryPool prefetchMemory) {}

@@ -5,13 +5,11 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.control.time.Timestamp;
-import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.runtime.RowCache.Known;
-import io.nokv.fsmeta.runtime.RowCache.Segment;
-import io.nokv.fsmeta.txn.ChainedRows;
 import io.nokv.fsmeta.txn.ForwardingView;
 import io.nokv.fsmeta.txn.FragmentHandler;
 import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.RowCache;
+import io.nokv.fsmeta.txn.RowCache.Segment;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
@@ -20,7 +18,6 @@ import io.nokv.kv.cluster.FragmentCursor;
 import io.nokv.kv.cluster.RangeBatches;
 import io.nokv.kv.cluster.RegionFragments;
 import io.nokv.raft.region.KeyRange;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -61,7 +58,17 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     @Override
     protected View delegate() {
-        return stored;
+        RowCache rows = cache;
+        if (rows == null) {
+            return stored;
+        }
+        kv.requireOpen();
+        return rows;
+    }
+
+    @Override
+    public long version() {
+        return stored.version();
     }
 
     @Override
@@ -87,90 +94,11 @@ final class ClusterView extends ForwardingView implements RemoteReads {
     private synchronized RowCache cache() {
         RowCache existing = cache;
         if (existing == null) {
-            existing = new RowCache();
+            existing = new RowCache(stored);
             existing.chargeTo(pool);
             cache = existing;
         }
         return existing;
-    }
-
-    @Override
-    public @Nullable Versioned getVersioned(byte[] key) {
-        return cache == null ? stored.getVersioned(key) : multiGetVersioned(List.of(key)).getFirst();
-    }
-
-    @Override
-    public byte @Nullable [] get(byte[] key) {
-        Versioned row = getVersioned(key);
-        return row == null ? null : row.value();
-    }
-
-    @Override
-    public long versionOf(byte[] key) {
-        Versioned row = getVersioned(key);
-        return row == null ? 0 : row.version();
-    }
-
-    @Override
-    public List<byte[]> multiGet(List<byte[]> keys) {
-        return cache == null
-                ? stored.multiGet(keys)
-                : multiGetVersioned(keys).stream().map(row -> row == null ? null : row.value()).toList();
-    }
-
-    @Override
-    public List<Versioned> multiGetVersioned(List<byte[]> keys) {
-        RowCache rows = cache;
-        if (rows == null) {
-            return stored.multiGetVersioned(keys);
-        }
-        kv.requireOpen();
-        Versioned[] found = new Versioned[keys.size()];
-        List<Integer> missing = new ArrayList<>();
-        for (int i = 0; i < found.length; i++) {
-            Known known = rows.get(keys.get(i));
-            if (known == null) {
-                missing.add(i);
-            } else {
-                found[i] = copy(known.row());
-            }
-        }
-        List<Versioned> read = missing.isEmpty()
-                ? List.of()
-                : stored.multiGetVersioned(missing.stream().map(keys::get).toList());
-        for (int i = 0; i < missing.size(); i++) {
-            found[missing.get(i)] = read.get(i);
-            rows.put(keys.get(missing.get(i)).clone(), copy(read.get(i)));
-        }
-        return Arrays.asList(found);
-    }
-
-    private static @Nullable Versioned copy(@Nullable Versioned row) {
-        return row == null ? null : new Versioned(row.value().clone(), row.version());
-    }
-
-    @Override
-    public View.Rows scan(byte[] from, byte[] to, boolean reverse) {
-        RowCache rows = cache;
-        if (rows == null || reverse || to == null || rows.segmentAt(from) == null) {
-            return stored.scan(from, to, reverse);
-        }
-        kv.requireOpen();
-        byte[] end = to.clone();
-        return new ChainedRows() {
-            private byte[] next = from.clone();
-
-            @Override
-            protected View.@Nullable Rows open() {
-                byte[] start = next;
-                if (Bytes.ORDER.compare(start, end) >= 0) {
-                    return null;
-                }
-                Segment segment = rows.segmentAt(start);
-                next = segment == null ? end : segment.to();
-                return segment == null ? stored.scan(start, end, false) : new SegmentRows(segment, start, end);
-            }
-        };
     }
 
     @Override
@@ -180,8 +108,8 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     @Override
     public void prefetch(List<byte[]> keys) {
-        cache();
-        multiGetVersioned(keys);
+        kv.requireOpen();
+        cache().prefetch(keys);
     }
 
     @Override
@@ -252,41 +180,5 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     private static List<Span> spans(List<KeyRange> ranges) {
         return ranges.stream().map(range -> new Span(range.from(), range.to())).toList();
-    }
-
-    /** The rows of a segment within a range. */
-    private static final class SegmentRows implements View.Rows {
-        private final Segment segment;
-        private final int end;
-        private int index;
-
-        SegmentRows(Segment segment, byte[] from, byte[] to) {
-            this.segment = segment;
-            this.index = segment.indexOf(from) - 1;
-            this.end = segment.indexOf(to);
-        }
-
-        @Override
-        public boolean next() {
-            return ++index < end;
-        }
-
-        @Override
-        public byte[] key() {
-            return segment.keys().get(index).clone();
-        }
-
-        @Override
-        public byte[] value() {
-            return segment.rows().get(index).value().clone();
-        }
-
-        @Override
-        public long version() {
-            return segment.rows().get(index).version();
-        }
-
-        @Override
-        public void close() {}
     }
 }

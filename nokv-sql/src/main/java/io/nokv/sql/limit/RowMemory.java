@@ -1,5 +1,6 @@
 package io.nokv.sql.limit;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import java.util.function.Supplier;
@@ -40,9 +41,12 @@ public final class RowMemory implements AutoCloseable {
             }
         }
 
-        /** Returns whether a cache of this size should be emptied, because it exceeds {@code maxBytes} or because memory is short. */
-        public boolean isTooLargeForCache(long maxBytes) {
-            return bytes > ALLOWANCE_BYTES / 4 && (bytes > maxBytes || peak.pool().isUnderPressure());
+        /** Sets the size to that of a cache, after a write to it. The cache shrinks first if memory is short. */
+        public void track(BoundedCache<?, ?> cache) {
+            if (cache.bytes() > ALLOWANCE_BYTES / 4 && peak.pool().isUnderPressure()) {
+                cache.trimTo(ALLOWANCE_BYTES / 4);
+            }
+            set(cache.bytes());
         }
 
         public void growTo(long minBytes) {

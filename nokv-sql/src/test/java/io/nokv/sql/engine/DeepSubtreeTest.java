@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** SUBTREE reads the first levels in another way than those far below. */
+/** SUBTREE suspends the listings that are far above the current directory, and resumes them on its way back. */
 final class DeepSubtreeTest {
     private static final int DEPTH = 100;
 

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.ColumnIndexRows;
 import io.nokv.fsmeta.record.DirectoryState;
@@ -28,6 +29,7 @@ import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.FeedEvent;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -358,7 +360,12 @@ public final class MountChanges {
         return inode;
     }
 
-    void expectsBatch() {
+    /** Returns a prefetch for many changes in this mount. It includes the rows that they read besides those of their own inodes and names. */
+    public RowPrefetch prefetch() {
         batched = reads.remote();
+        boolean checksTrash = !changes.isReclaiming() && (changesTrash() || !changes.shared.trash.isEmpty(reads));
+        return new RowPrefetch(reads).openFiles(hasSessions())
+                .ancestors(checksTrash || quotas().hasScopesBelowRoot() || !authorities().isEmpty())
+                .removalPrefix(() -> RemoveSubtreePrimitive.namePrefix(nowNs()).getBytes(StandardCharsets.UTF_8));
     }
 }

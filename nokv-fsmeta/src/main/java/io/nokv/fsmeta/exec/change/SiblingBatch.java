@@ -77,10 +77,6 @@ public final class SiblingBatch {
 
     /** Returns null if the steps must be applied one by one. The transaction is then unchanged. */
     private static @Nullable List<MutationResult> tryApply(ChangeSet changes, List<? extends Operation> batch) {
-        // In a cluster, BatchPrefetch has already fetched the rows of each file.
-        if (batch.getFirst() instanceof Mutation.SetXattr && changes.txn.remote() != null) {
-            return null;
-        }
         ChangeSet.Mark before = changes.beginChange();
         try {
             List<MutationResult> results = batch.getFirst() instanceof Mutation.Create

@@ -14,6 +14,8 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
+import io.nokv.fsmeta.exec.read.SiblingFiles;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
@@ -75,7 +77,7 @@ public final class XattrPrimitive {
 
     /** Sets attributes other than ACLs on files whose inode numbers are in one group. */
     static List<MutationResult> setAll(MountChanges m, List<Mutation.SetXattr> sets) {
-        SiblingFiles files = new SiblingFiles(m.reads, sets);
+        SiblingFiles files = RowPrefetch.siblings(m.reads, sets.stream().map(Mutation.SetXattr::inode).toList());
         List<MutationResult> results = new ArrayList<>(sets.size());
         for (Mutation.SetXattr s : sets) {
             SiblingFiles.File file = files.get(s.inode());

@@ -1,101 +1,135 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.base.memory.BoundedCache;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.CommitLog;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.RowCache;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.ArrayList;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
- * A cache of directory numbers by parent and name, so that a path lookup need not read its ancestors. An entry stays valid until a commit announces
- * a topic for {@linkplain Topic#ofPathComponent moving} or {@linkplain Topic#ofDirectoryRemoval removing} its directory. The reclaimer announces
- * neither, so directories in the trash must not be cached.
+ * A cache of directory numbers by parent and name, for the lookup of paths. Thread-safe.
  *
- * <p>Each name has one slot. An entry that has been used survives some attempts to replace it, so rarely used directories do not displace those near
- * the root. Thread-safe: a lost update of a slot or a counter only changes what is cached.
+ * <p>On a single server, it saves the reads of a path's ancestors. An entry stays valid until a commit announces a topic for
+ * {@linkplain Topic#ofPathComponent moving} or {@linkplain Topic#ofDirectoryRemoval removing} its directory. The reclaimer announces neither, so
+ * directories in the trash must not be cached.
+ *
+ * <p>A distributed store does not announce removals. There the entries are only hints, with which a lookup reads all its components in one batch.
+ * That lookup still follows the rows, so a stale hint only costs the reads behind it.
  */
-final class DirectoryCache {
-    private static final int MIN_SLOTS = 1 << 16;
-    private static final int MAX_SLOTS = 1 << 24;
-    private static final int GROWTH = 4;
-    /** The size of a slot whose name has at most {@link #SHORT_NAME_BYTES}. Longer names use only the first {@link #MIN_SLOTS} slots. */
-    private static final int SLOT_BYTES = 116;
-    private static final int SHORT_NAME_BYTES = 40;
-    private static final int MAX_USES = 3;
+public final class DirectoryCache {
+    private static final long MIN_BYTES = 8 << 20;
+    /** The heap size of a {@link Name} and a {@link Directory}, without the bytes of the name. */
+    private static final int ENTRY_BYTES = 80;
 
-    /** A name that led to {@code directory} from version {@code from} to version {@code readAt}. Its final fields make it safe to share. */
-    private static final class Entry {
-        private final long mount;
-        private final long parent;
-        private final byte[] name;
-        private final long directory;
-        private final long from;
-        private final long readAt;
-        private int uses;
-
-        Entry(long mount, NamespaceReads.Found found, byte[] name, long readAt) {
-            this.mount = mount;
-            this.parent = found.parent();
-            this.name = name;
-            this.directory = found.inode();
-            this.from = found.version();
-            this.readAt = readAt;
+    @SuppressWarnings("ArrayRecordComponent") // Compared by content.
+    private record Name(long mount, long parent, byte[] name) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Name that && parent == that.parent && mount == that.mount
+                    && Arrays.equals(name, that.name);
         }
 
-        boolean isOf(long otherMount, long otherParent, byte[] otherName) {
-            return parent == otherParent && mount == otherMount && Arrays.equals(name, otherName);
+        @Override
+        public int hashCode() {
+            return Long.hashCode((parent * 31 + mount) * 0x9E3779B97F4A7C15L) + Arrays.hashCode(name);
         }
     }
+
+    /** The directory to which a name led from version {@code from} to version {@code readAt}. */
+    private record Directory(long inode, long from, long readAt) {}
 
     private final TxnRunner runner;
-    private final int maxSlots;
-    private volatile @Nullable Entry[] slots = new Entry[MIN_SLOTS];
-    private int filled;
+    private final boolean hasOnlyHints;
+    private final BoundedCache<Name, Directory> directories;
 
-    /** @param limitBytes the memory up to which the cache grows beyond its initial size */
-    DirectoryCache(TxnRunner runner, long limitBytes) {
+    /** Creates a cache with a memory limit, which it raises to at least 8 MiB. */
+    public DirectoryCache(TxnRunner runner, long limitBytes) {
         this.runner = runner;
-        this.maxSlots = Math.clamp(limitBytes / SLOT_BYTES, MIN_SLOTS, MAX_SLOTS);
+        this.hasOnlyHints = runner.isDistributed();
+        this.directories = BoundedCache.sharded(Math.max(limitBytes, MIN_BYTES),
+                (name, _) -> ENTRY_BYTES + name.name.length);
     }
 
-    private static int slot(int slots, long mount, long parent, byte[] name) {
-        long hash = ((parent * 31 + mount) * 0x9E3779B97F4A7C15L + Arrays.hashCode(name)) * 0xBF58476D1CE4E5B9L;
-        return (int) Math.unsignedMultiplyHigh(hash, name.length > SHORT_NAME_BYTES ? MIN_SLOTS : slots);
+    /** Returns whether a lookup may rely on {@link #get}. It may not if it could see uncommitted writes, or start in the trash. */
+    boolean isValidFor(NamespaceReads reads, long start) {
+        return !hasOnlyHints && start == Namespace.ROOT_INODE && !(reads.view instanceof Txn txn && !txn.isReadOnly());
     }
 
     /** Returns the directory that has this name at {@code version}, or 0 if none is cached. */
     long get(long mount, long parent, byte[] name, long version) {
-        @Nullable
-        Entry[] table = slots;
-        Entry entry = table[slot(table.length, mount, parent, name)];
-        if (entry == null || version < entry.from || !entry.isOf(mount, parent, name)) {
+        Directory cached = directories.get(new Name(mount, parent, name));
+        if (cached == null || version < cached.from) {
             return 0;
         }
-        if (entry.uses < MAX_USES) {
-            entry.uses++;
-        }
-        boolean isValid = version <= entry.readAt
-                || (runner.commitLog().lastChange(Topic.ofPathComponent(mount, entry.directory)) <= entry.readAt
-                        && runner.commitLog()
-                                .lastChange(Topic.ofDirectoryRemoval(mount, entry.directory)) <= entry.readAt);
-        return isValid ? entry.directory : 0;
+        CommitLog log = runner.commitLog();
+        boolean isValid = version <= cached.readAt
+                || (log.lastChange(Topic.ofPathComponent(mount, cached.inode)) <= cached.readAt
+                        && log.lastChange(Topic.ofDirectoryRemoval(mount, cached.inode)) <= cached.readAt);
+        return isValid ? cached.inode : 0;
     }
 
-    /** Offers the committed entry of a directory, as it was read at {@code version}. */
-    void put(long mount, NamespaceReads.Found found, long version) {
-        byte[] name = found.name().bytes();
-        @Nullable
-        Entry[] table = slots;
-        int slot = slot(table.length, mount, found.parent(), name);
-        Entry resident = table[slot];
-        if (resident != null && resident.uses > 0 && !resident.isOf(mount, found.parent(), name)) {
-            resident.uses--;
-            return;
+    /**
+     * Offers the entry of a directory that a lookup has read at {@code version}.
+     *
+     * @param isValid whether {@link #get} may return it; a hint need not be committed or outside the trash
+     */
+    void offer(long mount, NamespaceReads.Found found, long version, boolean isValid) {
+        if (isValid || hasOnlyHints) {
+            Name name = new Name(mount, found.parent(), found.name().bytes());
+            if (isValid || hint(name) != found.inode()) {
+                directories.put(name, new Directory(found.inode(), found.version(), version));
+            }
         }
-        table[slot] = new Entry(mount, found, name, version);
-        if (resident == null && table.length < maxSlots && ++filled > table.length / 2) {
-            // Lookups refill the larger table, so no request has to wait for a copy.
-            filled = 0;
-            slots = new Entry[Math.min(GROWTH * table.length, maxSlots)];
+    }
+
+    private long hint(Name name) {
+        Directory cached = directories.get(name);
+        return cached == null ? 0 : cached.inode;
+    }
+
+    /** Returns reads that have fetched the rows that a lookup of {@code components} will probably need. */
+    NamespaceReads prefetch(NamespaceReads reads, long start, Iterable<byte[]> components) {
+        if (!hasOnlyHints || !Inodes.mayBeDirectory(start)) {
+            return reads;
         }
+        Identity who = CallContext.current().identity();
+        List<byte[]> keys = new ArrayList<>();
+        long directory = start;
+        for (byte[] component : components) {
+            if (directory == 0) {
+                break;
+            }
+            if (who != null && !who.isRoot()) {
+                keys.add(Keys.inode(reads.mount, directory));
+            }
+            keys.add(Keys.dentry(reads.mount, directory, FileName.of(component)));
+            directory = hint(new Name(reads.mount, directory, component));
+        }
+        if (directory != 0) {
+            keys.add(Keys.directory(reads.mount, directory));
+        }
+        RemoteReads remote = reads.view instanceof Txn ? reads.remote() : null;
+        if (remote != null) {
+            // The rest of the transaction reads these rows too.
+            remote.prefetch(keys);
+            return reads;
+        }
+        if (keys.size() < 2) {
+            return reads;
+        }
+        RowCache rows = new RowCache(reads.view);
+        rows.prefetch(keys);
+        return new NamespaceReads(rows, reads.mount, reads.mountName);
     }
 }

@@ -66,7 +66,7 @@ public final class PathWalk {
     public record Blocked(Found entry) implements End {}
 
     private NamespaceReads reads;
-    private final PathHints hints;
+    private final DirectoryCache directories;
     private final long start;
     private final byte[] path;
     private final Symlinks follow;
@@ -75,8 +75,8 @@ public final class PathWalk {
     private int ofCaller;
     private int symlinks;
 
-    private PathWalk(NamespaceReads reads, PathHints hints, long start, byte[] path, Symlinks follow) {
-        this.hints = hints;
+    private PathWalk(NamespaceReads reads, DirectoryCache directories, long start, byte[] path, Symlinks follow) {
+        this.directories = directories;
         this.reads = reads;
         this.start = start;
         this.path = path;
@@ -84,34 +84,34 @@ public final class PathWalk {
     }
 
     /** Prepares a walk, which can {@link #run} once. */
-    public static PathWalk of(NamespaceReads reads, PathHints hints, EntryPath path) {
+    public static PathWalk of(NamespaceReads reads, DirectoryCache directories, EntryPath path) {
         if (path.start() < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "invalid start inode " + path.start()
                             + " of a path: a negative number refers to the result of an earlier step, and is valid "
                             + "only in a transaction");
         }
-        PathWalk walk = new PathWalk(reads, hints, path.start() == 0 ? Namespace.ROOT_INODE : path.start(),
+        PathWalk walk = new PathWalk(reads, directories, path.start() == 0 ? Namespace.ROOT_INODE : path.start(),
                 path.bytes(), path.symlinks());
         walk.push(path.bytes());
         return walk;
     }
 
-    public static Stat stat(NamespaceReads reads, PathHints hints, EntryPath path) {
-        return new Stat(lookup(reads, hints, path, (_, _) -> true), reads.view.version());
+    public static Stat stat(NamespaceReads reads, DirectoryCache directories, EntryPath path) {
+        return new Stat(lookup(reads, directories, path, (_, _) -> true), reads.view.version());
     }
 
-    public static Entry lookup(NamespaceReads reads, PathHints hints, EntryPath path, PathFilter filter) {
-        return of(reads, hints, path).lookup(filter);
+    public static Entry lookup(NamespaceReads reads, DirectoryCache directories, EntryPath path, PathFilter filter) {
+        return of(reads, directories, path).lookup(filter);
     }
 
-    public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast) {
-        return lookup(reads, hints, path, followLast, (_, _) -> true);
+    public static Entry lookup(NamespaceReads reads, DirectoryCache directories, byte[] path, boolean followLast) {
+        return lookup(reads, directories, path, followLast, (_, _) -> true);
     }
 
-    public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast,
+    public static Entry lookup(NamespaceReads reads, DirectoryCache directories, byte[] path, boolean followLast,
             PathFilter filter) {
-        PathWalk walk = new PathWalk(reads, hints, Namespace.ROOT_INODE, path,
+        PathWalk walk = new PathWalk(reads, directories, Namespace.ROOT_INODE, path,
                 followLast ? Symlinks.ALL : Symlinks.PARENTS);
         if (path.length > NamespaceLimits.MAX_PATH_BYTES) {
             throw walk.refuse(Reason.PATH_TOO_LONG,
@@ -183,12 +183,12 @@ public final class PathWalk {
 
     /** @throws NamespaceException PERMISSION_DENIED, TOO_MANY_SYMLINKS or PATH_TOO_LONG */
     public End run(Observer observer) {
-        reads = hints.prefetch(reads, start, rest);
+        reads = directories.prefetch(reads, start, rest);
         ofCaller = rest.size();
         boolean endsInSlash = path.length > 0 && path[path.length - 1] == '/';
         long directory = start;
         Found last = null;
-        DirectoryCache cache = hints.cacheFor(reads, start);
+        boolean usesCache = directories.isValidFor(reads, start);
         long version = reads.view.version();
         while (!rest.isEmpty()) {
             boolean isOfCaller = rest.size() == ofCaller;
@@ -211,7 +211,7 @@ public final class PathWalk {
                 continue;
             }
             boolean needsDirectory = !rest.isEmpty() || endsInSlash;
-            long cached = cache != null && needsDirectory ? cache.get(reads.mount, directory, component, version) : 0;
+            long cached = usesCache && needsDirectory ? directories.get(reads.mount, directory, component, version) : 0;
             if (cached != 0 && observer.accepts(directory, cached)) {
                 observer.passedCached(cached);
                 directory = cached;
@@ -226,7 +226,7 @@ public final class PathWalk {
             if (found == null && reads.isTrash(directory, name) && observer.accepts(directory, Inodes.TRASH)) {
                 observer.read(Keys.dentry(reads.mount, directory, name));
                 directory = Inodes.TRASH;
-                cache = null;
+                usesCache = false;
                 last = null;
                 continue;
             }
@@ -243,10 +243,7 @@ public final class PathWalk {
             if (found.isDirectory()) {
                 observer.passed(found);
                 directory = found.inode();
-                hints.found(reads.mount, found);
-                if (cache != null && needsDirectory) {
-                    cache.put(reads.mount, found, version);
-                }
+                directories.offer(reads.mount, found, version, usesCache && needsDirectory);
             } else if (needsDirectory) {
                 return new Blocked(found);
             }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.read;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.ContentKeys;
@@ -19,11 +20,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the rows of many inodes and names from remote regions in a few rounds of calls, before code that reads them one by one. It does nothing where
- * the rows are local. Not thread-safe.
+ * The entry point for fetching rows in bulk, before code that reads them one by one. The caller names inodes, names or mutations. If their rows are in
+ * remote regions, {@link #run} fetches them into the view's cache in a few rounds of calls; otherwise it does nothing. For local rows, only
+ * {@link #siblings} is cheaper than point reads. Not thread-safe.
  */
 public final class RowPrefetch {
     private static final int REMOTE_BATCH = 4_096;
@@ -39,10 +42,16 @@ public final class RowPrefetch {
     private final List<byte[]> contents = new ArrayList<>();
     private boolean withAncestors;
     private boolean withOpenFiles;
+    private Supplier<byte[]> removalPrefix = () -> Bytes.EMPTY;
 
     /** Returns how many inodes a caller should process together. */
     public static int batchSize(NamespaceReads reads) {
         return reads.remote() == null ? Limits.BATCH : REMOTE_BATCH;
+    }
+
+    /** Reads files whose numbers are in one group with range scans. In a cluster the result is empty, because {@link #run} serves them from the cache. */
+    public static SiblingFiles siblings(NamespaceReads reads, List<Long> inodes) {
+        return new SiblingFiles(reads, reads.view.remote() == null ? inodes : List.of());
     }
 
     public RowPrefetch(NamespaceReads reads) {
@@ -70,6 +79,38 @@ public final class RowPrefetch {
     public RowPrefetch entries(long directory, byte[] prefix) {
         spans.add(Span
                 .ofPrefix(Bytes.concat(Keys.kindPrefix(reads.mount, Inodes.group(directory), RowKind.DENTRY), prefix)));
+        return this;
+    }
+
+    /** Adds the rows that a mutation reads. It need not be valid. */
+    public RowPrefetch mutation(Mutation mutation) {
+        return switch (mutation) {
+            case Mutation.Create create -> name(create.parent(), create.name());
+            case Mutation.Link link -> name(link.parent(), link.name()).inode(link.inode());
+            case Mutation.Unlink unlink -> name(unlink.parent(), unlink.name());
+            case Mutation.RemoveDir remove -> name(remove.parent(), remove.name());
+            case Mutation.RemoveSubtree remove -> name(remove.parent(), remove.name()).removals();
+            case Mutation.Rename rename -> name(rename.fromParent(), rename.fromName())
+                    .name(rename.toParent(), rename.toName()).ancestors(true);
+            case Mutation.SetAttr set -> inode(set.inode());
+            case Mutation.WriteContent write -> inode(write.inode());
+            case Mutation.SetXattr set -> inode(set.inode());
+            case Mutation.RemoveXattr remove -> inode(remove.inode());
+            case Mutation.Open open -> inode(open.inode());
+            case Mutation.Close close -> inode(close.inode());
+        };
+    }
+
+    /** Adds the rows that moving entries to the trash reads. */
+    public RowPrefetch removals() {
+        byte[] prefix = removalPrefix.get();
+        return ancestors(true).inode(Inodes.TRASH).inode(Inodes.RECLAIMED).entries(Inodes.TRASH, prefix)
+                .entries(Inodes.RECLAIMED, prefix);
+    }
+
+    /** Sets the prefix of the names that the caller's {@link #removals} get in the trash. */
+    public RowPrefetch removalPrefix(Supplier<byte[]> prefix) {
+        removalPrefix = prefix;
         return this;
     }
 

@@ -15,9 +15,9 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.PathDependencies;
+import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
-import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
@@ -28,20 +28,20 @@ import org.jspecify.annotations.Nullable;
 final class PathResolver implements PathWalk.Observer {
     private final ChangeSet changes;
     private final GuardedSteps guarded;
-    private final PathHints hints;
+    private final DirectoryCache directories;
     private final NamespaceReads reads;
     private final PathDependencies dependencies;
     private final @Nullable PathGuard guard;
     private final boolean hasIdentity;
 
-    PathResolver(ChangeSet changes, GuardedSteps guarded, PathHints hints, String mount) {
+    PathResolver(ChangeSet changes, GuardedSteps guarded, DirectoryCache directories, String mount) {
         if (mount == null) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the request must specify a mount");
         }
         Identity identity = CallContext.current().identity();
         this.changes = changes;
         this.guarded = guarded;
-        this.hints = hints;
+        this.directories = directories;
         this.guard = guarded.paths(mount);
         this.reads = changes.shared.mounts.reads(changes.txn, mount);
         this.dependencies = changes.paths();
@@ -50,13 +50,13 @@ final class PathResolver implements PathWalk.Observer {
 
     /** Returns the entry of a path, which must exist. */
     Entry entry(EntryPath path) {
-        PathWalk walk = PathWalk.of(reads, hints, path);
+        PathWalk walk = PathWalk.of(reads, directories, path);
         return visibleEntry(path, walk, requireReached(path, walk));
     }
 
     /** Returns the inode of a path, which must exist. */
     long inode(EntryPath path) {
-        PathWalk walk = PathWalk.of(reads, hints, path);
+        PathWalk walk = PathWalk.of(reads, directories, path);
         return requireReached(path, walk).inode();
     }
 
@@ -85,7 +85,7 @@ final class PathResolver implements PathWalk.Observer {
      */
     long parent(EntryPath path, @Nullable NewInode parents) {
         EntryPath parent = path.parent();
-        PathWalk walk = PathWalk.of(reads, hints, parent);
+        PathWalk walk = PathWalk.of(reads, directories, parent);
         PathWalk.End end = run(parent, walk);
         if (end instanceof PathWalk.Reached reached) {
             return reached.inode();
@@ -108,7 +108,7 @@ final class PathResolver implements PathWalk.Observer {
      */
     @Nullable
     Entry find(EntryPath path, boolean verifiesAbsence) {
-        PathWalk walk = PathWalk.of(reads, hints, path);
+        PathWalk walk = PathWalk.of(reads, directories, path);
         switch (run(path, walk)) {
             case PathWalk.Reached reached -> {
                 dependOnName(reached.entry());

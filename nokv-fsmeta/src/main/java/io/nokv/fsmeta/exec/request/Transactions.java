@@ -17,15 +17,15 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResponseLimit;
-import io.nokv.fsmeta.exec.change.BatchPrefetch;
+import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Attempts.Done;
@@ -60,11 +60,11 @@ public final class Transactions {
     private final AsynchronousChanges asynchronous;
     private final ChangeSets changeSets;
     private final Function<View, NamespaceView> views;
-    private final PathHints hints;
+    private final DirectoryCache directories;
 
     public Transactions(TxnRunner runner, ExecutorOptions options, long asyncLeader, ExecutorCounters counters,
             Attempts attempts, Mounts mounts, EarlierAnswers earlierAnswers, AsynchronousChanges asynchronous,
-            ChangeSets changeSets, Function<View, NamespaceView> views, PathHints hints) {
+            ChangeSets changeSets, Function<View, NamespaceView> views, DirectoryCache directories) {
         this.runner = runner;
         this.options = options;
         this.asyncLeader = asyncLeader;
@@ -75,7 +75,7 @@ public final class Transactions {
         this.asynchronous = asynchronous;
         this.changeSets = changeSets;
         this.views = views;
-        this.hints = hints;
+        this.directories = directories;
     }
 
     public List<MutationResult> run(List<? extends Operation> steps, RequestId id) {
@@ -217,7 +217,7 @@ public final class Transactions {
             return new Answers(earlier.results(), earlier.version());
         }
         List<MutationResult> results = new ArrayList<>(steps.size());
-        BatchPrefetch.before(changes, steps);
+        BatchSetup.before(changes, steps);
         GuardedSteps guarded = new GuardedSteps(changes, views);
         long[] resultBytes = {0};
         Consumer<Operation> single = step -> {
@@ -260,9 +260,10 @@ public final class Transactions {
                     Mutation mutation = prepare(changes, guarded, change);
                     yield guarded.run(mutation, () -> changes.applyOfClient(mutation, false));
                 }
-                case Query.LookupPath l -> read(new PathResolver(changes, guarded, hints, l.mount()).entry(l.path()));
+                case Query.LookupPath l ->
+                    read(new PathResolver(changes, guarded, directories, l.mount()).entry(l.path()));
                 case Query.Require r ->
-                    read(new PathSteps(new PathResolver(changes, guarded, hints, r.mount())).require(r));
+                    read(new PathSteps(new PathResolver(changes, guarded, directories, r.mount())).require(r));
                 case Query.Lookup l -> lookup(changes, guarded, l);
                 case Query.GetAttr g ->
                     guarded.run(g, () -> read(mounts.reads(changes.txn, g.mount()).entryOf(g.inode())));
@@ -284,7 +285,7 @@ public final class Transactions {
     }
 
     private Mutation prepare(ChangeSet changes, GuardedSteps guarded, Change change) {
-        return new PathSteps(new PathResolver(changes, guarded, hints, change.mount())).prepare(change);
+        return new PathSteps(new PathResolver(changes, guarded, directories, change.mount())).prepare(change);
     }
 
     /** Runs a mutation or a {@link Change} that may fail. A rejection leaves the transaction as it was. */

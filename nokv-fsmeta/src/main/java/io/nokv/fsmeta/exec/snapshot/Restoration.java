@@ -13,7 +13,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
-import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
@@ -95,9 +94,8 @@ final class Restoration {
     void prefetch(List<Found> rows) {
         if (!rows.isEmpty() && reads.remote() != null) {
             MountChanges m = changes.on(mount);
-            RowPrefetch current = rowsOf(rows, BatchPrefetch.rows(m));
-            BatchPrefetch.addRemovals(m, current);
-            current.run();
+            RowPrefetch current = rowsOf(rows, m.prefetch());
+            current.removals().run();
             rowsOf(rows, new RowPrefetch(then.reads)).run();
             BlobReferences.prefetch(reads, rows.stream().filter(SubtreeRestore::mayNeedContent)
                     .flatMap(row -> StoredContent.of(then.reads, row.inode()).record().extents().stream()));

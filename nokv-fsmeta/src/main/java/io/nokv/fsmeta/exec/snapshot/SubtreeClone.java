@@ -16,7 +16,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
-import io.nokv.fsmeta.exec.change.BatchPrefetch;
+import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
@@ -281,7 +281,7 @@ public final class SubtreeClone {
             linked.drop();
             large.clear();
             changes.deferQuotas();
-            BatchPrefetch.before(changes, expected);
+            BatchSetup.before(changes, expected);
             BlobReferences.prefetch(changes.on(mount).reads,
                     contents.values().stream().flatMap(content -> content.record().extents().stream()));
             for (Item item : some) {

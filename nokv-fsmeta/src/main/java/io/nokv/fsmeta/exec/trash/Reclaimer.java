@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.exec.change.BatchPrefetch;
+import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.OpenFiles;
@@ -281,7 +281,7 @@ public final class Reclaimer {
         ChangeSet[] changes = new ChangeSet[1];
         int taken = attempts.run(txn -> {
             changes[0] = changeSets.begin(txn).reclaiming();
-            BatchPrefetch.before(changes[0], steps);
+            BatchSetup.before(changes[0], steps);
             return changes[0].fill(steps, step -> {
                 ports.scheduler().makeWay();
                 changes[0].apply(step);

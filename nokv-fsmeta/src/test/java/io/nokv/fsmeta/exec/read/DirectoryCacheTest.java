@@ -11,11 +11,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which directories stay cached when there are more of them than slots. Directory {@code n + 1} is the only child of directory {@code n}. */
+/** Which directories stay cached when there are more of them than fit. Directory {@code n + 1} is the only child of directory {@code n}. */
 class DirectoryCacheTest {
     private static final long MOUNT = 1;
     private static final long VERSION = 1;
-    private static final int INITIAL_SLOTS = 1 << 16;
+    private static final int IN_SMALLEST_CACHE = 1 << 16;
     private static final int DIRECTORIES = 300_000;
     private static final FileName SHORT = FileName.of("d");
 
@@ -27,8 +27,10 @@ class DirectoryCacheTest {
     }
 
     private static void put(DirectoryCache cache, long parent, FileName name) {
-        cache.put(MOUNT, new NamespaceReads.Found(parent, name, new DentryRecord.Remote(parent + 1, FileType.DIRECTORY),
-                VERSION), VERSION);
+        cache.offer(MOUNT,
+                new NamespaceReads.Found(parent, name, new DentryRecord.Remote(parent + 1, FileType.DIRECTORY),
+                        VERSION),
+                VERSION, true);
     }
 
     private static boolean isCached(DirectoryCache cache, long parent, FileName name) {
@@ -47,10 +49,10 @@ class DirectoryCacheTest {
 
     @Test
     void theCacheGrowsOnlyWithinItsLimit() {
-        assertTrue(cachedAfterFilling(0, SHORT) <= INITIAL_SLOTS);
+        assertTrue(cachedAfterFilling(0, SHORT) <= IN_SMALLEST_CACHE);
         long cached = cachedAfterFilling(16 << 20, SHORT);
-        assertTrue(cached > INITIAL_SLOTS && cached < DIRECTORIES / 2, () -> cached + " directories are cached");
-        assertTrue(cachedAfterFilling(16 << 20, FileName.of("d".repeat(255))) <= INITIAL_SLOTS);
+        assertTrue(cached > IN_SMALLEST_CACHE && cached < DIRECTORIES / 2, () -> cached + " directories are cached");
+        assertTrue(cachedAfterFilling(16 << 20, FileName.of("d".repeat(255))) <= IN_SMALLEST_CACHE);
     }
 
     @Test
@@ -60,7 +62,7 @@ class DirectoryCacheTest {
             put(cache, parent, SHORT);
             assertTrue(isCached(cache, 0, SHORT));
         }
-        LongStream.range(1, 20L * INITIAL_SLOTS).forEach(parent -> put(cache, parent, SHORT));
+        LongStream.range(1, 20L * IN_SMALLEST_CACHE).forEach(parent -> put(cache, parent, SHORT));
         assertEquals(0, cache.get(MOUNT, 0, SHORT.bytes(), VERSION));
     }
 }

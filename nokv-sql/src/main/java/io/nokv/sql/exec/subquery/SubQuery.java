@@ -99,7 +99,7 @@ public final class SubQuery implements Expr {
         }
         x.budget().shrink();
         random.restore(position);
-        return memo.spill(key, sorted, x);
+        return memo.spill(sorted, x);
     }
 
     private static Object[] all(Expr[] expressions, Object[] row, Execution x) {

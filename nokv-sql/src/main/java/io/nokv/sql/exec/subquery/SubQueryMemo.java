@@ -1,25 +1,26 @@
 package io.nokv.sql.exec.subquery;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.RowKey;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a subquery answered in one execution, by its arguments. When it grows past its share of the memory, or somebody
- * needs that, it begins anew; the answer of a subquery without arguments stays, and so does a table for all of them.
+ * The results of a subquery in one execution, by its arguments. They are limited to a share of the memory, and are dropped when the statement needs
+ * that. The result of a subquery without arguments stays, and so does a table of the results for all arguments.
  */
 final class SubQueryMemo implements Execution.Memo {
     private static final int SHARE = 8;
 
     private final MemoryBudget budget;
-    private final Map<RowKey, SubQueryAnswer> answers = new HashMap<>();
+    private final BoundedCache<RowKey, SubQueryAnswer> answers;
+    /** The bytes of {@link #answers} that the budget has been charged. */
     private long bytes;
+    private @Nullable SubQueryAnswer withoutArguments;
     private int runs;
     private SubQueryGroups.Table groups;
     private boolean tooLarge;
@@ -27,6 +28,8 @@ final class SubQueryMemo implements Execution.Memo {
 
     SubQueryMemo(MemoryBudget budget) {
         this.budget = budget;
+        this.answers = new BoundedCache<>(budget.limit() / SHARE,
+                (arguments, answer) -> answer.weight() + MemoryBudget.weight(arguments.values));
         budget.forgettable(this::forget);
     }
 
@@ -36,24 +39,24 @@ final class SubQueryMemo implements Execution.Memo {
     }
 
     SubQueryAnswer get(RowKey arguments) {
-        return answers.get(arguments);
+        return arguments.values.length == 0 ? withoutArguments : answers.get(arguments);
     }
 
     void put(RowKey arguments, SubQueryAnswer answer) {
         runs++;
-        long weight = answer.weight() + MemoryBudget.weight(arguments.values) + 64;
         if (arguments.values.length == 0) {
-            budget.remember(weight);
-        } else if (weight > budget.limit() / SHARE) {
+            budget.remember(answer.weight());
+            withoutArguments = answer;
             return;
-        } else {
-            if (bytes + weight > budget.limit() / SHARE) {
-                forget();
-            }
-            bytes += weight;
-            budget.remember(weight);
         }
         answers.put(arguments, answer);
+        long growth = answers.bytes() - bytes;
+        bytes += growth;
+        if (growth > 0) {
+            budget.remember(growth);
+        } else {
+            budget.forget(-growth);
+        }
     }
 
     /** The answer for the outer row that is set; null when those for all rows need more memory than there is. */
@@ -78,13 +81,13 @@ final class SubQueryMemo implements Execution.Memo {
     }
 
     /** Stores the result of an uncorrelated IN subquery in temporary files, which exist until {@link #close}. */
-    SubQueryAnswer spill(RowKey arguments, SubQuery.SortedPlan plan, Execution x) {
+    SubQueryAnswer spill(SubQuery.SortedPlan plan, Execution x) {
         // An earlier attempt may have failed.
         close();
         SpilledRowSet rows = new SpilledRowSet(x, plan.order());
         spilled = rows;
         rows.load(plan.rows());
-        answers.put(arguments, rows);
+        withoutArguments = rows;
         return rows;
     }
 

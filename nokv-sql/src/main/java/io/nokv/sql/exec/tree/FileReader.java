@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.tree;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileName;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class FileReader {
     /** The limit for each of the two caches of directories. */
     private static final long MAX_CACHED_BYTES = 6L << 20;
-    private static final int CACHE_ENTRY_BYTES = 120;
+    /** The heap size of a number and a path, without the characters. */
+    private static final int CACHE_ENTRY_BYTES = 64;
     static final long MAX_BATCH_BYTES = 1 << 20;
     /** Inodes whose numbers differ by at most this much have their extended attributes read in one scan. */
     private static final int MAX_GAP = 256;
@@ -48,8 +50,10 @@ public final class FileReader {
     private final boolean restricted;
     /** The directories at which the user's part of the tree starts, by path. The path of the root is empty. */
     private final Map<String, Long> roots = new HashMap<>();
-    private final Map<String, Long> inodes = new HashMap<>();
-    private final Map<Long, String> paths = new HashMap<>();
+    private final BoundedCache<String, Long> inodes = new BoundedCache<>(MAX_CACHED_BYTES,
+            (path, _) -> CACHE_ENTRY_BYTES + path.length());
+    private final BoundedCache<Long, String> paths = new BoundedCache<>(MAX_CACHED_BYTES,
+            (_, path) -> CACHE_ENTRY_BYTES + path.length());
     private final RowMemory.Slot xattrMemory;
     private final RowMemory.Slot pathMemory;
     private final RowMemory.Slot inodeMemory;
@@ -86,16 +90,10 @@ public final class FileReader {
         if (directory == Namespace.ROOT_INODE) {
             return "";
         }
-        if (pathMemory.isTooLargeForCache(MAX_CACHED_BYTES)) {
-            paths.clear();
-            pathMemory.set(0);
-        }
         try {
-            return paths.computeIfAbsent(directory, _ -> {
-                String path = NameEscapes.escape(view.pathOf(mount, directory));
-                pathMemory.add(CACHE_ENTRY_BYTES + path.length());
-                return path;
-            });
+            String path = paths.get(directory, _ -> NameEscapes.escape(view.pathOf(mount, directory)));
+            pathMemory.track(paths);
+            return path;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
@@ -120,10 +118,6 @@ public final class FileReader {
 
     /** Returns the row of each path, or null where there is none. Each round reads one more name of all paths. */
     public List<@Nullable FileRow> lookUp(List<String> wanted, FileColumns columns) {
-        if (inodeMemory.isTooLargeForCache(MAX_CACHED_BYTES)) {
-            inodes.clear();
-            inodeMemory.set(0);
-        }
         List<Lookup> lookups = wanted.stream().map(Lookup::new).toList();
         for (List<Lookup> open = lookups; !open.isEmpty();) {
             open = resolveDirectories(open);
@@ -207,8 +201,8 @@ public final class FileReader {
         void enter(@Nullable Entry entry) {
             long directory = entry != null && entry.attributes().isDirectory() ? entry.inode() : ABSENT;
             if (isFirst) {
-                inodeMemory.add(CACHE_ENTRY_BYTES + end);
                 inodes.put(path.substring(0, end), directory);
+                inodeMemory.track(inodes);
             }
             continueIn(directory);
         }

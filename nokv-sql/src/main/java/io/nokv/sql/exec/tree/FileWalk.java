@@ -66,7 +66,8 @@ final class FileWalk implements Rows<FileRow> {
             EntryBlock block = listing.block();
             int i = listing.index();
             if (options.filter.accepts(block, i)) {
-                return new FileRow(listing.path() + NameEscapes.escape(block.names(), block.nameFrom(i), block.nameTo(i)),
+                return new FileRow(
+                        listing.path() + NameEscapes.escape(block.names(), block.nameFrom(i), block.nameTo(i)),
                         listing.entry(options.targets), null);
             }
         }

@@ -28,7 +28,8 @@ final class SubtreeSource implements Source {
      * @param reader for the columns that the readers of {@link #row} are for
      * @param conditions on some of these columns; entries that fail them may be left out
      */
-    SubtreeSource(NamespaceView view, String mount, long directory, String base, int maxDepth, PathRange range, PathGlob glob,
+    SubtreeSource(NamespaceView view, String mount, long directory, String base, int maxDepth, PathRange range,
+            PathGlob glob,
             BlockReader reader,
             List<BlockConditions.Condition> conditions, Runnable tick) {
         this.conditions = conditions;

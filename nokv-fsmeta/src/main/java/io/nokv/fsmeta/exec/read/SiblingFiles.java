@@ -1,10 +1,8 @@
-package io.nokv.fsmeta.exec.change;
+package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
@@ -21,22 +19,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that a {@link SiblingBatch} tags, read with range scans instead of three point reads for each file. The scans are bounded by the size of
- * the batch. They can therefore miss files, and they always miss hard-linked ones.
+ * The result of {@link RowPrefetch#siblings}: files of one directory, read with range scans instead of three point reads for each file. The scans are
+ * bounded by the number of files. They can therefore miss files, and they always miss hard-linked ones.
  */
-final class SiblingFiles {
+public final class SiblingFiles {
     /** A scan that passes this many rows costs about as much as the point reads for one file. */
     private static final int ROWS_PER_FILE = 12;
     private static final int MAX_XATTR_BYTES = 4 << 20;
 
-    /** A file with one name. The batch updates it as it writes. */
-    static final class File {
-        final long parent;
-        final FileName name;
-        InodeBody body;
+    /** A file with one name. The caller updates it as it writes. */
+    public static final class File {
+        public final long parent;
+        public final FileName name;
+        public InodeBody body;
         /** Null if the scan has not reached the file's extended attributes. */
-        @Nullable
-        List<Xattr> xattrs;
+        public @Nullable List<Xattr> xattrs;
 
         private File(long parent, FileName name, InodeBody body) {
             this.parent = parent;
@@ -47,24 +44,23 @@ final class SiblingFiles {
     }
 
     private final NamespaceReads reads;
-    /** Has a key for each inode of the batch. */
+    /** Has a key for each wanted inode. */
     private final Map<Long, @Nullable File> files;
     private int found;
 
-    /** @param sets changes of files whose inode numbers are in one group */
-    SiblingFiles(NamespaceReads reads, List<Mutation.SetXattr> sets) {
+    /** @param inodes files whose numbers are in one group */
+    SiblingFiles(NamespaceReads reads, List<Long> inodes) {
         this.reads = reads;
-        this.files = HashMap.newHashMap(sets.size());
-        sets.forEach(set -> files.put(set.inode(), null));
+        this.files = HashMap.newHashMap(inodes.size());
+        inodes.forEach(inode -> files.put(inode, null));
         if (files.size() > 1) {
-            readDentries(locate(sets.getFirst().inode()), locate(sets.getLast().inode()));
+            readDentries(locate(inodes.getFirst()), locate(inodes.getLast()));
             readXattrs();
         }
     }
 
     /** Returns null if the scans have missed the file. */
-    @Nullable
-    File get(long inode) {
+    public @Nullable File get(long inode) {
         return files.get(inode);
     }
 

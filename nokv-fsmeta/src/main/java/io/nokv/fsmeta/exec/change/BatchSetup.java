@@ -13,19 +13,18 @@ import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Prepares a transaction of many steps in a cluster: it fetches their rows and claims their file numbers with a few calls per region. */
-public final class BatchPrefetch {
+/** Prepares a transaction of many steps in a cluster: it passes them to a {@link RowPrefetch}, and claims their file numbers together. */
+public final class BatchSetup {
     /** Fewer steps read their rows one by one. */
     private static final int MIN_STEPS = 8;
 
-    private BatchPrefetch() {}
+    private BatchSetup() {}
 
     /** Prepares for {@code steps}, which have not been validated. It leaves every rejection to the step itself. */
     public static void before(ChangeSet changes, List<? extends Operation> steps) {
@@ -50,8 +49,8 @@ public final class BatchPrefetch {
             } catch (NamespaceException _) {
                 return;
             }
-            RowPrefetch rows = rows(m);
-            mutations.forEach(mutation -> add(m, mutation, rows));
+            RowPrefetch rows = m.prefetch();
+            mutations.forEach(rows::mutation);
             rows.run();
             BlobReferences.prefetch(m.reads, mutations.stream()
                     .flatMap(mutation -> mutation instanceof Mutation.WriteContent write && write.change() != null
@@ -59,40 +58,6 @@ public final class BatchPrefetch {
                             : Stream.empty()));
             claimNumbers(m, mutations);
         });
-    }
-
-    /** Returns a prefetch of the rows that changes in a mount read besides those of their own inodes and names. */
-    public static RowPrefetch rows(MountChanges m) {
-        m.expectsBatch();
-        boolean checksTrash = !m.changes.isReclaiming()
-                && (m.changesTrash() || !m.changes.shared.trash.isEmpty(m.reads));
-        return new RowPrefetch(m.reads).openFiles(m.hasSessions())
-                .ancestors(checksTrash || m.quotas().hasScopesBelowRoot() || !m.authorities().isEmpty());
-    }
-
-    /** Adds the rows that moving entries to the trash reads. */
-    public static void addRemovals(MountChanges m, RowPrefetch rows) {
-        byte[] prefix = RemoveSubtreePrimitive.namePrefix(m.nowNs()).getBytes(StandardCharsets.UTF_8);
-        rows.ancestors(true).inode(Inodes.TRASH).inode(Inodes.RECLAIMED).entries(Inodes.TRASH, prefix)
-                .entries(Inodes.RECLAIMED, prefix);
-    }
-
-    private static void add(MountChanges m, Mutation mutation, RowPrefetch rows) {
-        switch (mutation) {
-            case Mutation.Create create -> rows.name(create.parent(), create.name());
-            case Mutation.Link link -> rows.name(link.parent(), link.name()).inode(link.inode());
-            case Mutation.Unlink unlink -> rows.name(unlink.parent(), unlink.name());
-            case Mutation.RemoveDir remove -> rows.name(remove.parent(), remove.name());
-            case Mutation.RemoveSubtree remove -> addRemovals(m, rows.name(remove.parent(), remove.name()));
-            case Mutation.Rename rename -> rows.name(rename.fromParent(), rename.fromName())
-                    .name(rename.toParent(), rename.toName()).ancestors(true);
-            case Mutation.SetAttr set -> rows.inode(set.inode());
-            case Mutation.WriteContent write -> rows.inode(write.inode());
-            case Mutation.SetXattr set -> rows.inode(set.inode());
-            case Mutation.RemoveXattr remove -> rows.inode(remove.inode());
-            case Mutation.Open open -> rows.inode(open.inode());
-            case Mutation.Close close -> rows.inode(close.inode());
-        }
     }
 
     private static void claimNumbers(MountChanges m, List<Mutation> mutations) {
