@@ -66,7 +66,7 @@ public final class TemporarySpace {
         // Several spaces can share a file system, and concurrent calls need different names.
         Supplier<VfsFile> files = () -> ports.vfs()
                 .createTemporary(Long.toHexString(ports.entropy().nextLong()) + "-" + count.incrementAndGet());
-        return of(new Source(files, ports.vfs()::freeTemporaryBytes, memory, allowanceBytes));
+        return of(new Source(files, () -> ports.vfs().freeTemporaryBytes(), memory, allowanceBytes));
     }
 
     /**
