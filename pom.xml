@@ -25,6 +25,7 @@
     <module>nokv-proto</module>
     <module>nokv-client</module>
     <module>nokv-fsmeta</module>
+    <module>nokv-cluster</module>
     <module>nokv-load</module>
     <module>nokv-jdbc</module>
     <module>nokv-sql</module>
@@ -147,6 +148,7 @@
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.nokv</groupId><artifactId>nokv-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

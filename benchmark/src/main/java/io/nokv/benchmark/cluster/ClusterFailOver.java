@@ -3,7 +3,7 @@ package io.nokv.benchmark.cluster;
 import io.nokv.benchmark.group.Pause;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.proto.cluster.v1.Node;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import java.io.IOException;

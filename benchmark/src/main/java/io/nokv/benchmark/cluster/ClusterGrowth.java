@@ -10,8 +10,8 @@ import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
-import io.nokv.server.cluster.GrowingServer;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.ClusterConversion;
+import io.nokv.server.cluster.transport.Nodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,7 +157,7 @@ final class ClusterGrowth implements Callable<Integer> {
     }
 
     private void begin(Nodes asked) throws IOException {
-        GrowingServer.ask(nodes.getFirst().directory(), address(0));
+        ClusterConversion.request(nodes.getFirst().directory(), address(0));
         await("the server takes no others in", () -> {
             Node node = asked.ask(address(0));
             return node != null && node.getServes();

@@ -4,7 +4,7 @@ import io.nokv.benchmark.group.Pause;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Region;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import java.io.IOException;

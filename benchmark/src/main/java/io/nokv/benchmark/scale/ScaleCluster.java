@@ -18,7 +18,7 @@ import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -7,15 +7,17 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.ServerOptions;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.ClusterNode;
-import io.nokv.server.cluster.GrowingServer;
+import io.nokv.server.cluster.DirectoryDeployment;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.log.Amounts;
 import io.nokv.server.log.LogReload;
 import io.nokv.server.log.ProcessLog;
 import io.nokv.server.posix.ServiceNotifier;
-import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.server.standalone.StoreServer;
+import io.nokv.server.standalone.PostgresDeployment;
+import io.nokv.server.supervisor.ClientAddresses;
+import io.nokv.server.supervisor.ServerSupervisor;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -59,43 +61,34 @@ final class ServerCommand implements Callable<Integer> {
         LOG.log(Level.INFO, "starting nokv {0} as process {1} on {2}, with a heap of {3}", VersionCommand.versions(),
                 Long.toString(ProcessHandle.current().pid()), where.dataDirectory(),
                 Amounts.bytes(Runtime.getRuntime().maxMemory()));
-        if (config.store().isElsewhere()) {
-            return runOnStore(config);
-        }
-        GrowingServer growing = GrowingServer.start(where.dataDirectory(), config);
-        ClusterNode node = growing.node();
-        if (node != null) {
-            String clients = "jdbc=" + node.jdbcAddress() + " grpc=" + node.grpcAddress() + " http="
-                    + node.httpAddress() + " postgres=" + node.postgresAddress();
-            return run(growing, growing.ended(),
-                    "ready " + (config.cluster().isStore() ? "http=" + node.httpAddress() : clients) + " data="
-                            + where.dataDirectory() + " node=" + node.id() + " nodes=" + node.size());
-        }
-        StandaloneServer server = growing.alone();
-        return run(growing, growing.ended(), "ready " + addresses(server) + " data=" + where.dataDirectory());
+        Path directory = where.dataDirectory();
+        ServerSupervisor server = config.store().isElsewhere()
+                ? PostgresDeployment.start(directory, config)
+                : DirectoryDeployment.start(directory, config);
+        awaitServing(server);
+        ClientAddresses clients = server.addresses();
+        String ports = config.cluster().isStore()
+                ? "http=" + server.httpAddress()
+                : "jdbc=" + clients.jdbc() + " grpc=" + clients.grpc() + " http=" + server.httpAddress() + " postgres="
+                        + clients.postgres();
+        ClusterNode node = ClusterNode.of(server);
+        return run(server, "ready " + ports
+                + (config.store().isElsewhere() ? " store=" + config.store().address() : " data=" + directory)
+                + (node == null ? "" : " node=" + node.id() + " nodes=" + node.size()));
     }
 
-    /** Of somebody else's database one server at a time has the lease. */
-    private int runOnStore(NokvConfig config) throws InterruptedException {
-        StoreServer supervisor = StoreServer.start(where.dataDirectory(), config);
-        if (!supervisor.serving().isDone()) {
+    /** Waits while the server is a standby. */
+    private static void awaitServing(ServerSupervisor server) throws InterruptedException {
+        if (!server.serving().isDone()) {
             // A standby has started as far as the service manager is concerned.
             ServiceNotifier.ofEnvironment().ready();
         }
-        StandaloneServer server;
         try {
-            server = supervisor.serving().get();
+            server.serving().get();
         } catch (ExecutionException e) {
-            supervisor.close();
+            server.close();
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         }
-        return run(supervisor, supervisor.ended(),
-                "ready " + addresses(server) + " store=" + config.store().address());
-    }
-
-    private static String addresses(StandaloneServer server) {
-        return "jdbc=" + server.jdbcAddress() + " grpc=" + server.grpcAddress() + " http=" + server.httpAddress()
-                + " postgres=" + server.postgresAddress();
     }
 
     /** CommandFailure when it cannot be used. */
@@ -104,14 +97,15 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /** Says {@code ready}, to people and to the service manager, and goes on until a signal comes or the server {@code ended} with a reason. */
-    private int run(AutoCloseable server, CompletableFuture<String> ended, String ready) throws InterruptedException {
+    private int run(ServerSupervisor server, String ready) throws InterruptedException {
+        CompletableFuture<String> ended = server.ended();
         CountDownLatch closed = new CountDownLatch(1);
         ServiceNotifier notifier = ServiceNotifier.ofEnvironment();
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("nokv-shutdown").unstarted(() -> {
             long start = System.nanoTime();
             LOG.log(Level.INFO, "shutting down; waiting for in-flight requests");
             notifier.stopping();
-            close(server);
+            server.close();
             LOG.log(Level.INFO, "shutdown completed in {0}", Amounts.time(System.nanoTime() - start));
             closed.countDown();
         }));
@@ -129,11 +123,4 @@ final class ServerCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static void close(AutoCloseable server) {
-        try {
-            server.close();
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
-    }
 }

@@ -86,4 +86,10 @@ public final class NamespaceException extends RuntimeException {
     public String toString() {
         return reason + ": " + getMessage();
     }
+
+    /** Returns whether {@code failure} is a failure of the namespace or its store that may pass when the call is repeated. */
+    public static boolean isRetryable(RuntimeException failure) {
+        return (failure instanceof NokvException below && below.code().retryable())
+                || (failure instanceof NamespaceException above && above.reason().retryable());
+    }
 }

@@ -4,12 +4,16 @@ import io.grpc.StatusRuntimeException;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.cluster.member.NodeIdentity;
+import io.nokv.cluster.member.Releases;
 import io.nokv.control.members.Member;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
+import io.nokv.server.cluster.admin.MemberListing;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import java.nio.file.Files;
@@ -60,7 +64,7 @@ final class GatewayStart {
             throw NokvException.invalid(
                     "a gateway cannot start a new cluster; list nodes of an existing cluster in \"cluster.join\"");
         }
-        Releases.requireNoOlder(nodes, seeds);
+        Releases.requireNoOlder(nodes, seeds, ports.scheduler());
         ListMembersResponse cluster = await(seeds);
         Map<Long, String> members = new TreeMap<>();
         cluster.getMembersList().forEach(member -> members.put(member.getId(), member.getAddress()));
@@ -120,7 +124,7 @@ final class GatewayStart {
         ports.scheduler().execute("retire-member", () -> {
             for (var other : cluster.getMembersList()) {
                 try {
-                    nodes.at(other.getAddress(), ClusterService.CALL_MILLIS)
+                    nodes.at(other.getAddress(), Nodes.COORDINATOR_MILLIS)
                             .removeMember(RemoveMemberRequest.newBuilder().setId(old.node()).setAgain(true).build());
                     return;
                 } catch (StatusRuntimeException e) {

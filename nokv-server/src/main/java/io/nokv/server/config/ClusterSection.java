@@ -1,10 +1,12 @@
 package io.nokv.server.config;
 
+import io.nokv.cluster.member.NodeSettings;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -134,6 +136,18 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
     /** Whether this server works alone, unless its data directory says otherwise. */
     public boolean isAlone() {
         return members.isEmpty() && address == null && join.isEmpty();
+    }
+
+    /** Returns the addresses of the members by node id. */
+    public SortedMap<Long, String> membersById() {
+        SortedMap<Long, String> byId = new TreeMap<>();
+        members.forEach((id, at) -> byId.put((long) id, at));
+        return byId;
+    }
+
+    /** Returns the settings of a node whose server listens at the host {@code listen}. */
+    public NodeSettings settings(String listen) {
+        return new NodeSettings(node, membersById(), address, listen + ":" + USUAL_PORT, join, spare);
     }
 
     /** The hosts of all nodes that are named. */

@@ -4,6 +4,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
+import io.nokv.cluster.member.NodeFiles;
 import io.nokv.lsm.DiskReserve;
 import io.nokv.lsm.vfs.RealVfs;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import java.util.Optional;
 /** The rules of the data directory: who may write to it, and that it is one. */
 public final class DataDirectory {
     static final String FORMAT_FILE = "nokv.format";
-    public static final String ENGINE = "engine";
+    public static final String ENGINE = NodeFiles.ENGINE;
 
     /** Is there while a backup is being restored into the directory. */
     private static final String FILLING = "nokv.restoring";

@@ -1,5 +1,6 @@
 package io.nokv.server.database;
 
+import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;

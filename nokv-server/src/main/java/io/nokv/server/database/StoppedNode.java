@@ -3,6 +3,7 @@ package io.nokv.server.database;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.cluster.member.NodeFiles;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
@@ -20,8 +21,7 @@ import java.util.List;
  * written to it changes nothing of the node.
  */
 public final class StoppedNode implements AutoCloseable {
-    /** Exists in a data directory while {@code nokv cluster recover} replaces its engine. */
-    public static final String RECOVERING = "nokv.recovering";
+
     /** Where the copy is, in the data directory of the node. */
     static final String COPY = "copy";
     static final String NO_VERSION = "this node is missing a region, or has no version at which all its regions are known to be complete";
@@ -36,14 +36,6 @@ public final class StoppedNode implements AutoCloseable {
         this.node = node;
     }
 
-    /** Throws INVALID_ARGUMENT if a recovery of the node in {@code files} was interrupted. */
-    public static void requireNoRecovery(Vfs files) {
-        if (files.exists(RECOVERING)) {
-            throw NokvException.invalid("cannot open the data directory: "
-                    + "a recovery of this node is incomplete; run nokv cluster recover again");
-        }
-    }
-
     /** Returns the version of the copy: {@link Timestamp#MAX} if it has all that the node has applied, null if its regions may not fit together. */
     Timestamp version() {
         return ReplicaCut.oneVersion(node);
@@ -51,7 +43,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** Makes the copy. Keeps the node from starting until closed. LOCKED when it runs. */
     static StoppedNode copy(Ports ports, EngineOptions options) {
-        requireNoRecovery(ports.vfs());
+        NodeFiles.requireNoRecovery(ports.vfs());
         RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), ports.scheduler());
         EngineOptions ofNode = LocalKv.optionsOf(options, new VersionFilter());
         StoppedNode stopped = new StoppedNode(ports, Engine.open(DataDirectory.ENGINE,

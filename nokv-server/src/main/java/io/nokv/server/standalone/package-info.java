@@ -1,6 +1,8 @@
 /**
- * One process that serves one database: {@link io.nokv.server.standalone.StandaloneServer} starts the JDBC, gRPC and HTTP
- * servers on top of a {@link io.nokv.server.database.Database} and stops them in the opposite order of their dependence:
- * first no new work, then what runs ends or is cut, then the database closes.
+ * The deployments without Raft: a single server on its data directory, and servers on a PostgreSQL store.
+ *
+ * <p>{@link io.nokv.server.standalone.StandaloneDatabase} opens either for {@code io.nokv.server.supervisor}.
+ * {@link io.nokv.server.standalone.PostgresDeployment} adds the standby and the reopening that a PostgreSQL store needs.
+ * {@link io.nokv.server.standalone.StandaloneServer} is the API for programs that run a server themselves.
  */
 package io.nokv.server.standalone;

@@ -13,7 +13,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleClients;
 import io.nokv.server.console.Statements;
-import io.nokv.server.database.Closer;
+import io.nokv.base.error.Closer;
 import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.http.OperatorEndpoint.Readiness;
 import io.nokv.server.http.StatsGroup;

@@ -18,18 +18,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP port of a server. Its content can be replaced, so the probes keep working while no database is open. Thread-safe. */
-public final class OperatorPort implements AutoCloseable {
+final class OperatorPort implements AutoCloseable {
     /** The arguments of {@link OperatorEndpoint#start} that depend on the database. */
-    public record Content(Supplier<List<StatsGroup>> groups, Supplier<String> metrics,
+    record Content(Supplier<List<StatsGroup>> groups, Supplier<String> metrics,
             OperatorEndpoint.Readiness readiness,
             Predicate<Caller> mayAdminister, Pages pages) {
-        public static Content notReady(String reason) {
+        static Content notReady(String reason) {
             return notReady(reason, ProcessMetrics.text(false));
         }
 
         /** Returns the content of a healthy server that waits for another one's lease. */
-        public static Content standby() {
-            return notReady("standby: another server holds the lease", ProcessMetrics.standbyText());
+        static Content standby(String reason) {
+            return notReady(reason, ProcessMetrics.standbyText());
         }
 
         private static Content notReady(String reason, String metrics) {
@@ -45,7 +45,7 @@ public final class OperatorPort implements AutoCloseable {
     private volatile Content content = Content.notReady("starting");
     private volatile @Nullable OperatorEndpoint endpoint;
 
-    public OperatorPort(NokvConfig config, @Nullable ServerTls tls) {
+    OperatorPort(NokvConfig config, @Nullable ServerTls tls) {
         this.config = config;
         this.tls = tls;
     }
@@ -55,7 +55,7 @@ public final class OperatorPort implements AutoCloseable {
      *
      * @throws NokvException IO_ERROR, naming the address, when the port is in use
      */
-    public synchronized void listen() {
+    synchronized void listen() {
         if (endpoint != null) {
             return;
         }
@@ -71,12 +71,12 @@ public final class OperatorPort implements AutoCloseable {
         }
     }
 
-    public void show(Content next) {
+    void show(Content next) {
         content = next;
     }
 
     /** Returns "host:port", or an empty string until it listens. */
-    public String address() {
+    String address() {
         OperatorEndpoint listening = endpoint;
         return listening == null ? "" : config.listen() + ":" + listening.address().getPort();
     }

@@ -5,8 +5,8 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.cluster.GrowingServer;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.ClusterConversion;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
@@ -56,7 +56,7 @@ final class BeginCommand implements Callable<Integer> {
 
     /** Asks the server that runs on {@code directory}, and waits until it serves as a node; returns its id. CommandFailure. */
     static long begin(Path directory, NokvConfig config, String address, String host) throws InterruptedException {
-        GrowingServer.ask(directory, address);
+        ClusterConversion.request(directory, address);
         long begun = System.nanoTime();
         try (Nodes nodes = Nodes.of(config, List.of(host))) {
             while (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(SERVES_SECONDS)) {
@@ -65,7 +65,7 @@ final class BeginCommand implements Callable<Integer> {
                     return node.getId();
                 }
                 boolean isLate = System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(TAKEN_UP_SECONDS);
-                if (isLate && GrowingServer.takeBack(directory)) {
+                if (isLate && ClusterConversion.withdraw(directory)) {
                     throw new CommandFailure(ExitCode.UNAVAILABLE,
                             "no server is running on " + directory + "; start one with --cluster-address " + address);
                 }

@@ -7,7 +7,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;

@@ -12,7 +12,7 @@ import io.nokv.proto.cluster.v1.WatchRootEventsResponse;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;

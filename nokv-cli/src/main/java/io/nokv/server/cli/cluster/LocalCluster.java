@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ConfigLayers;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.sql.postgres.PostgresOptions;

@@ -105,10 +105,10 @@ final class MemberCommands {
         }
 
         /** Does something with connections to nodes; CommandFailure when the configuration cannot be used. */
-        final <A> A withNodes(BiFunction<NokvConfig, io.nokv.server.cluster.Nodes, A> work) {
+        final <A> A withNodes(BiFunction<NokvConfig, io.nokv.server.cluster.transport.Nodes, A> work) {
             try {
                 NokvConfig config = config();
-                try (io.nokv.server.cluster.Nodes nodes = io.nokv.server.cluster.Nodes.of(config,
+                try (io.nokv.server.cluster.transport.Nodes nodes = io.nokv.server.cluster.transport.Nodes.of(config,
                         known(config).stream().map(ClusterSection::hostOf).toList())) {
                     return work.apply(config, nodes);
                 }
@@ -120,7 +120,7 @@ final class MemberCommands {
         final List<String> known(NokvConfig config) {
             List<String> known = addresses != null ? addresses : addresses(config.cluster());
             if (known.isEmpty()) {
-                known = io.nokv.server.cluster.Nodes.addressesIn(Path.of(config.data()));
+                known = io.nokv.server.cluster.transport.Nodes.addressesIn(Path.of(config.data()));
             }
             if (known.isEmpty()) {
                 throw new CommandFailure(ExitCode.USAGE,
@@ -129,7 +129,7 @@ final class MemberCommands {
             return known;
         }
 
-        static <A> A ask(List<String> known, io.nokv.server.cluster.Nodes nodes,
+        static <A> A ask(List<String> known, io.nokv.server.cluster.transport.Nodes nodes,
                 Function<ClusterNodeBlockingStub, A> question) {
             StatusRuntimeException last = null;
             for (String address : known) {

@@ -14,8 +14,8 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.cluster.GrowingServer;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.ClusterConversion;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.database.DataDirectory;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ public final class MigrateCommand implements Runnable {
         @Override
         public Integer call() {
             boolean isNode = isNode();
-            String problem = isNode ? null : GrowingServer.problem(where().config(), address);
+            String problem = isNode ? null : ClusterConversion.problem(where().config(), address);
             Table table = new Table("data", "state", "problem", "next");
             table.row(where().dataDirectory().toString(), isNode ? "node" : "alone", problem,
                     isNode ? "nokv migrate expand" : problem == null ? "nokv migrate init " + address : null);
@@ -127,12 +127,12 @@ public final class MigrateCommand implements Runnable {
             String host = ConfigArguments.usable(() -> ClusterSection.hostOf(address));
             Path directory = where().dataDirectory();
             if (!isNode()) {
-                String problem = GrowingServer.problem(where().config(), address);
+                String problem = ClusterConversion.problem(where().config(), address);
                 if (problem != null) {
                     throw new CommandFailure(ExitCode.FAILED, problem);
                 }
                 try {
-                    GrowingServer.convert(directory, where().config(), address);
+                    ClusterConversion.convert(directory, where().config(), address);
                 } catch (NokvException e) {
                     if (e.code() != FailureCode.LOCKED) {
                         throw e;

@@ -6,6 +6,10 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.cluster.recovery.ClusterRecovery;
+import io.nokv.cluster.recovery.NodeReport;
+import io.nokv.cluster.recovery.RecoveryLayout;
+import io.nokv.cluster.recovery.RecoveryPlan;
 import io.nokv.control.regions.Replicas;
 import io.nokv.control.time.Timestamp;
 import io.nokv.lsm.vfs.RealVfs;
@@ -14,11 +18,11 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.cluster.ClusterRecovery;
-import io.nokv.server.cluster.NodeReport;
-import io.nokv.server.cluster.RecoveryLayout;
-import io.nokv.server.cluster.RecoveryPlan;
+import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.server.config.ClusterSection;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
+import io.nokv.server.database.DatabaseOptions;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -126,8 +130,15 @@ final class RecoverCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.FAILED,
                     directory + " has a format that this release does not support: " + layout);
         }
+        NokvConfig config = where.config();
+        if (config.cluster().isGateway()) {
+            throw NokvException.invalid("cannot recover the cluster from this node: it is configured as a gateway, "
+                    + "and a gateway cannot become the leader; remove \"cluster.role\" from its configuration first");
+        }
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-            return step.apply(new ClusterRecovery(where.config(),
+            return step.apply(new ClusterRecovery(config.cluster().settings(config.listen()),
+                    DatabaseOptions.of(config).engine(),
+                    addresses -> Nodes.of(config, addresses.stream().map(ClusterSection::hostOf).toList()),
                     new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(directory))));
         } catch (NokvException e) {
             if (e.code() == FailureCode.LOCKED) {

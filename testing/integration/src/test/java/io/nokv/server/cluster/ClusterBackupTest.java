@@ -67,7 +67,7 @@ class ClusterBackupTest {
 
     private static void awaitOpen(TestCluster cluster) {
         Await.until("every node to open its namespace", () -> cluster.running().stream()
-                .allMatch(node -> node.regions().namespace().executor().ifOpen() != null));
+                .allMatch(node -> node.namespace().executor().ifOpen() != null));
     }
 
     @Test

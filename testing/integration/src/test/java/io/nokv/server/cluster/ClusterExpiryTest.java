@@ -45,7 +45,7 @@ class ClusterExpiryTest {
                 removeTree(client, "tree" + trees++);
                 SnapshotInfo due = client.snapshotSubtree(MOUNT, Namespace.ROOT_INODE, "due", 1);
                 Await.until("the short snapshot to expire", () -> !client.snapshots(MOUNT).contains(due));
-                cluster.running().forEach(node -> node.regions().namespace().executor().get().collectBlobs());
+                cluster.running().forEach(node -> node.namespace().executor().get().collectBlobs());
                 assertEquals(List.of(kept), client.snapshots(MOUNT));
                 assertEquals(trees, client.readDir(MOUNT, Namespace.TRASH_INODE, null, 10, 0).items().size());
                 assertTrue(client.contents().released(MOUNT, null, 10).isEmpty());

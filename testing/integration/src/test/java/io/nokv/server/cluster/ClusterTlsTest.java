@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.tls.Certificates;

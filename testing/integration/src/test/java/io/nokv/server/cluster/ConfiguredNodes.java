@@ -5,6 +5,7 @@ import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RegionHealth;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.testing.Await;
@@ -71,7 +72,7 @@ final class ConfiguredNodes implements AutoCloseable {
     void awaitReady() {
         Await.until("the nodes to be ready", () -> running.values().stream()
                 .allMatch(
-                        node -> node.regions().namespace().executor().ifOpen() != null && ClusterChecks.isReady(node)));
+                        node -> node.namespace().executor().ifOpen() != null && ClusterChecks.isReady(node)));
     }
 
     private String firstAddress() {

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.lsm.DiskReserve;
 import io.nokv.server.database.DataDirectory;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -156,8 +157,8 @@ class FullNodeTest {
         Path disk = directory.resolve("n" + full);
         Files.delete(disk.resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE));
         FullServerTest.fill(disk.resolve("ballast"));
-        try (GrowingServer server = GrowingServer.start(disk, cluster.config(full))) {
-            ClusterNode readOnly = server.node();
+        try (ServerSupervisor server = DirectoryDeployment.start(disk, cluster.config(full))) {
+            ClusterNode readOnly = ClusterNode.of(server);
             try (NamespaceClient client = connect(full % 3 + 1)) {
                 write(client);
             }
@@ -167,10 +168,10 @@ class FullNodeTest {
             Files.delete(disk.resolve("ballast"));
             Await.until("the node to restart", () -> {
                 assertFalse(server.ended().isDone());
-                return server.node() != readOnly;
+                return ClusterNode.of(server).database() != readOnly.database();
             });
             cluster.awaitRows(full);
-            assertEquals("", server.node().describe().getProblem());
+            assertEquals("", ClusterNode.of(server).describe().getProblem());
             assertFalse(server.ended().isDone());
         }
     }

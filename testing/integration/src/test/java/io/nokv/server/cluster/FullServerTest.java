@@ -1,5 +1,6 @@
 package io.nokv.server.cluster;
 
+import static io.nokv.server.supervisor.Servers.databaseOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,7 @@ import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -87,18 +89,18 @@ class FullServerTest {
                 database.namespace().transact(links("before"), null);
             }
             fill(disk.resolve("ballast"));
-            try (GrowingServer server = GrowingServer.start(disk.resolve("data"), config);
-                    NamespaceClient client = NamespaceClient.connect(server.alone().grpcAddress(), 1)) {
-                StandaloneServer readOnly = server.alone();
+            try (ServerSupervisor server = DirectoryDeployment.start(disk.resolve("data"), config);
+                    NamespaceClient client = NamespaceClient.connect(server.addresses().grpc(), 1)) {
+                Database readOnly = databaseOf(server);
                 assertEquals(100, count(client));
                 NamespaceException rejected = assertThrows(NamespaceException.class,
-                        () -> readOnly.database().namespace().transact(links("rejected"), null));
+                        () -> readOnly.namespace().transact(links("rejected"), null));
                 assertEquals(Reason.NO_SPACE, rejected.reason());
 
-                assertTrue(readiness(readOnly).startsWith("503 "));
+                assertTrue(readiness(server.httpAddress()).startsWith("503 "));
 
                 Files.delete(disk.resolve("ballast"));
-                Await.until("the database to reopen", () -> server.alone() != readOnly);
+                Await.until("the database to reopen", () -> databaseOf(server) != readOnly);
                 client.transact(links("after"), null);
                 assertEquals(200, count(client));
             }
@@ -125,7 +127,7 @@ class FullServerTest {
                 requireOnlyDeletions(server, "before1");
                 assertEquals(98, count(client));
                 Files.delete(ballast);
-                Await.until("the server to be ready", () -> readiness(server).startsWith("200"));
+                Await.until("the server to be ready", () -> readiness(server.httpAddress()).startsWith("200"));
                 client.transact(links("after"), null);
                 assertEquals(198, count(client));
             }
@@ -140,21 +142,21 @@ class FullServerTest {
         Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m,mode=0700", "tmpfs", disk.toString()),
                 "a small tmpfs cannot be mounted here (needs root)");
         NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
-        try (GrowingServer server = GrowingServer.start(disk.resolve("data"), config);
-                NamespaceClient client = NamespaceClient.connect(server.alone().grpcAddress(), 1)) {
+        try (ServerSupervisor server = DirectoryDeployment.start(disk.resolve("data"), config);
+                NamespaceClient client = NamespaceClient.connect(server.addresses().grpc(), 1)) {
             client.transact(links("before"), null);
-            StandaloneServer first = server.alone();
+            Database first = databaseOf(server);
             Path ballast = disk.resolve("ballast");
             Files.write(disk.resolve("data").resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE), new byte[0]);
             fill(ballast);
             assertThrows(NamespaceException.class, () -> {
                 for (int i = 0; i < 100_000; i++) {
-                    first.database().namespace().createSession(MOUNT, "x".repeat(Session.MAX_CLIENT_BYTES), 60_000);
+                    first.namespace().createSession(MOUNT, "x".repeat(Session.MAX_CLIENT_BYTES), 60_000);
                 }
             });
             assertEquals(100, count(client));
             Files.delete(ballast);
-            Await.until("the server to be ready", () -> server.alone().database().reasonNotReady() == null);
+            Await.until("the server to be ready", () -> databaseOf(server).reasonNotReady() == null);
             client.transact(links("after"), null);
             assertEquals(200, count(client));
         } finally {
@@ -163,7 +165,8 @@ class FullServerTest {
     }
 
     private static void requireOnlyDeletions(StandaloneServer server, String name) {
-        Await.until("the server to report its disk", () -> readiness(server).matches("(?s)503 .*the disk is full.*"));
+        Await.until("the server to report its disk",
+                () -> readiness(server.httpAddress()).matches("(?s)503 .*the disk is full.*"));
         Namespace namespace = server.database().namespace();
         assertEquals(Reason.NO_SPACE,
                 assertThrows(NamespaceException.class, () -> namespace.transact(links("rejected"), null)).reason());
@@ -171,10 +174,10 @@ class FullServerTest {
     }
 
     /** Returns the status and the body of {@code /readyz}. */
-    private static String readiness(StandaloneServer server) {
+    private static String readiness(String httpAddress) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> response = http
-                    .sendAsync(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/readyz")).build(),
+                    .sendAsync(HttpRequest.newBuilder(URI.create("http://" + httpAddress + "/readyz")).build(),
                             HttpResponse.BodyHandlers.ofString())
                     .join();
             return response.statusCode() + " " + response.body();

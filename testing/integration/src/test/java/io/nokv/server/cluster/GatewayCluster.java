@@ -32,7 +32,7 @@ public final class GatewayCluster implements AutoCloseable {
         }
         gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
         Await.value("the gateway to be ready", gateway::describe,
-                node -> node.getLeaderId() != 0 && gateway.regions().namespace().executor().ifOpen() != null);
+                node -> node.getLeaderId() != 0 && gateway.namespace().executor().ifOpen() != null);
     }
 
     TestCluster nodes() {

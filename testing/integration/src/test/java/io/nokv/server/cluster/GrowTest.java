@@ -14,9 +14,11 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,8 +68,8 @@ class GrowTest {
         Path data = directory.resolve("alone");
         NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
         try (HeldPorts ports = new HeldPorts(2);
-                GrowingServer server = GrowingServer.start(data, config);
-                NamespaceClient client = connect(server.alone().grpcAddress())) {
+                ServerSupervisor server = DirectoryDeployment.start(data, config);
+                NamespaceClient client = connect(server.addresses().grpc())) {
             create(client, "before");
             String first = "127.0.0.1:" + ports.get(0);
             CapturedRun.of("cluster", "begin", first, "--data", data.toString()).expect(ExitCode.OK);

@@ -1,5 +1,6 @@
 package io.nokv.server.cluster;
 
+import static io.nokv.server.supervisor.Servers.databaseOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Ports;
@@ -13,8 +14,9 @@ import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.isolation.Schedules;
+import io.nokv.server.standalone.PostgresDeployment;
 import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.server.standalone.StoreServer;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.engine.NokvSqlEngine;
 import io.nokv.testing.TestSeed;
@@ -86,10 +88,11 @@ final class IsolationSchedulesTest {
         String json = "{\"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\", \"active\": true}}";
         NokvConfig config = ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), json), directory)
                 .withPorts(null, 0, 0, 0);
-        try (StoreServer one = StoreServer.start(Files.createDirectory(directory.resolve("one")), config);
-                StoreServer two = StoreServer.start(Files.createDirectory(directory.resolve("two")), config)) {
+        try (ServerSupervisor one = PostgresDeployment.start(Files.createDirectory(directory.resolve("one")), config);
+                ServerSupervisor two = PostgresDeployment.start(Files.createDirectory(directory.resolve("two")),
+                        config)) {
             check("PostgreSQL store",
-                    List.of(one.serving().join().database().sql(), two.serving().join().database().sql()), "default",
+                    List.of(databaseOf(one).sql(), databaseOf(two).sql()), "default",
                     50);
         }
     }

@@ -24,6 +24,10 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.cluster.member.ClusterIds;
+import io.nokv.cluster.member.NodeFiles;
+import io.nokv.cluster.member.NodeIdentity;
+import io.nokv.cluster.recovery.ClusterRecovery;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.lsm.vfs.RealVfs;
@@ -31,10 +35,10 @@ import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.database.StoppedNode;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.lang.reflect.InvocationTargetException;
@@ -152,9 +156,9 @@ class LostDisksTest {
         assertEquals(List.of("old"), names(old.resolve("n1")));
 
         List<Path> crashes = recoverWithCrashImages(old.resolve("n1"));
-        assertTrue(crashes.stream().anyMatch(image -> Files.exists(image.resolve(StoppedNode.RECOVERING))));
+        assertTrue(crashes.stream().anyMatch(image -> Files.exists(image.resolve(NodeFiles.RECOVERING))));
         for (Path image : crashes) {
-            if (Files.exists(image.resolve(StoppedNode.RECOVERING))) {
+            if (Files.exists(image.resolve(NodeFiles.RECOVERING))) {
                 assertTrue(assertThrows(NokvException.class, () -> ClusterNode.start(image, NokvConfig.defaults()))
                         .getMessage().contains("recovery of this node is incomplete"));
             }
@@ -194,7 +198,8 @@ class LostDisksTest {
                     }
                 });
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-            assertNotNull(new ClusterRecovery(NokvConfig.defaults(),
+            assertNotNull(new ClusterRecovery(NokvConfig.defaults().cluster().settings("127.0.0.1"),
+                    DatabaseOptions.defaults().engine(), _ -> new Nodes(InsecureChannelCredentials.create()),
                     new Ports(new SystemClock(), new SystemEntropy(), scheduler, copying)).run(_ -> true));
         }
         return images;

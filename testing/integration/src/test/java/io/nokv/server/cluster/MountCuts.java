@@ -49,7 +49,7 @@ final class MountCuts {
 
     /** Returns the number that a mount has in keys. */
     static long number(TestCluster cluster, String mount) {
-        return cluster.running().getFirst().regions().namespace().executor().get().mountNames().entrySet().stream()
+        return cluster.running().getFirst().namespace().executor().get().mountNames().entrySet().stream()
                 .filter(named -> named.getValue().equals(mount)).findFirst().orElseThrow().getKey();
     }
 }

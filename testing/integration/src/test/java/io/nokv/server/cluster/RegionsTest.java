@@ -140,7 +140,7 @@ class RegionsTest {
 
     @Test
     void mountsAreUsedAsBefore() throws Exception {
-        try (NamespaceView before = cluster.follower().regions().namespace().forClients().view(0)) {
+        try (NamespaceView before = cluster.follower().namespace().forClients().view(0)) {
             whileItChanges("b", () -> {
                 // Whoever asks while a cut is under way hears of the same region.
                 CompletableFuture<Void> again = CompletableFuture.runAsync(() -> split("b"),
@@ -366,7 +366,7 @@ class RegionsTest {
             whileItChanges("b", () -> split("b"));
             snapshot = client.snapshotSubtree("b", Namespace.ROOT_INODE, "").readVersion();
             create("b", "two");
-            try (NamespaceView before = cluster.follower().regions().namespace().forClients().view(0)) {
+            try (NamespaceView before = cluster.follower().namespace().forClients().view(0)) {
                 assertNotNull(before.lookup("b", Namespace.ROOT_INODE, FileName.of("one")));
                 for (String mount : List.of("c", "b")) {
                     whileItChanges("b",

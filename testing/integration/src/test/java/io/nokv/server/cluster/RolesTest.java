@@ -134,7 +134,7 @@ class RolesTest {
         for (String role : new String[]{ClusterSection.GATEWAY, ClusterSection.STORE}) {
             NokvConfig narrowed = config.withCluster(config.cluster().as(role));
             NokvException refusal = assertThrows(NokvException.class,
-                    () -> GrowingServer.start(directory.resolve("alone"), narrowed).close());
+                    () -> DirectoryDeployment.start(directory.resolve("alone"), narrowed).close());
             assertTrue(refusal.getMessage().contains("cluster.join"), refusal::getMessage);
         }
         NokvConfig founder = config

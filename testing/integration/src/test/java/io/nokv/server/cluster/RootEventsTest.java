@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.InsecureChannelCredentials;
 import io.nokv.base.codec.Bytes;
+import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -22,6 +23,7 @@ import io.nokv.proto.cluster.v1.WatchRootEventsResponse;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.net.URI;

@@ -45,7 +45,7 @@ class SplitMountQuotasTest {
     private final Set<Long> numbers = ConcurrentHashMap.newKeySet();
 
     private static NamespaceExecutor executor(TestCluster cluster, int turn) {
-        return cluster.running().get(turn % cluster.running().size()).regions().namespace().executor().get();
+        return cluster.running().get(turn % cluster.running().size()).namespace().executor().get();
     }
 
     private static void split(TestCluster cluster, byte[] key) {

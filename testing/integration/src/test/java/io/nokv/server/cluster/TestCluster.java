@@ -9,6 +9,7 @@ import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.testing.Await;

@@ -16,7 +16,7 @@ import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.store.RegionStatus;
-import io.nokv.server.cluster.CoordinatorMetrics;
+import io.nokv.server.cluster.admin.CoordinatorMetrics;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;

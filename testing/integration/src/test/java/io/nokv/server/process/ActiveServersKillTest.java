@@ -19,7 +19,7 @@ import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.database.Closer;
+import io.nokv.base.error.Closer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import io.nokv.raft.admin.AdminException;
 import io.nokv.raft.admin.RaftAdminClient;
 import io.nokv.raft.region.Peer;
 import io.nokv.server.cluster.HeldPorts;
-import io.nokv.server.cluster.Nodes;
+import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.testing.Await;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,10 +1,12 @@
 package io.nokv.server.process;
 
+import io.nokv.base.port.Clock;
 import io.nokv.server.cluster.ClusterNode;
-import io.nokv.server.cluster.GrowingServer;
+import io.nokv.server.cluster.DirectoryDeployment;
 import io.nokv.server.cluster.SteppedClock;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.supervisor.ServerSupervisor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -59,13 +61,15 @@ final class StormNode {
         AutoCloseable server;
         ClusterNode node;
         try {
-            GrowingServer growing = GrowingServer.start(Path.of(config.data()), config, clock);
-            server = growing;
-            node = growing.node();
-        } catch (NoSuchMethodError e) {
-            // An older version. Nobody opens its database again after a full disk: the storm restarts it.
-            node = ClusterNode.start(Path.of(config.data()), config, clock);
-            server = node;
+            ServerSupervisor supervisor = DirectoryDeployment.start(Path.of(config.data()), config, clock);
+            server = supervisor;
+            node = ClusterNode.of(supervisor);
+        } catch (NoClassDefFoundError e) {
+            // Releases 0.2.0 and 0.3.0 reopen their database after a full disk in another class.
+            Class<?> older = Class.forName("io.nokv.server.cluster.GrowingServer");
+            server = (AutoCloseable) older.getMethod("start", Path.class, NokvConfig.class, Clock.class).invoke(null,
+                    Path.of(config.data()), config, clock);
+            node = (ClusterNode) older.getMethod("node").invoke(server);
         }
         System.out.println("ready jdbc=" + node.jdbcAddress() + " grpc=" + node.grpcAddress());
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -1,11 +1,14 @@
 package io.nokv.server.standalone;
 
+import static io.nokv.server.supervisor.Servers.databaseOf;
+import static io.nokv.server.supervisor.Servers.serving;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.error.Closer;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
@@ -25,8 +28,8 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.database.Closer;
 import io.nokv.server.queue.QueueWorkers;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -67,14 +70,14 @@ class ActiveServersTest {
         return config("{\"store\": {\"url\": \"" + database + "\", \"active\": " + active + "}}");
     }
 
-    private StoreServer start(NokvConfig config) throws IOException {
-        StoreServer server = StoreServer.start(Files.createTempDirectory(directory, "server"), config);
+    private ServerSupervisor start(NokvConfig config) throws IOException {
+        ServerSupervisor server = PostgresDeployment.start(Files.createTempDirectory(directory, "server"), config);
         opened.register(server);
         return server;
     }
 
-    private static LocalNamespace namespace(StoreServer server) {
-        return server.serving().join().database().namespace();
+    private static LocalNamespace namespace(ServerSupervisor server) {
+        return databaseOf(server).namespace();
     }
 
     private static long create(Namespace namespace, String name) {
@@ -88,11 +91,11 @@ class ActiveServersTest {
         return FileLock.flock(file, session, 1, FileLock.Type.WRITE);
     }
 
-    private static List<String> urls(StoreServer server) {
-        return QueueWorkers.urls(server.serving().join().jdbcAddress(), server.serving().join().postgresAddress());
+    private static List<String> urls(ServerSupervisor server) {
+        return QueueWorkers.urls(serving(server).addresses().jdbc(), serving(server).addresses().postgres());
     }
 
-    private static String metrics(StoreServer server) throws IOException {
+    private static String metrics(ServerSupervisor server) throws IOException {
         try (InputStream in = URI.create("http://" + server.httpAddress() + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), UTF_8);
         }
@@ -102,11 +105,11 @@ class ActiveServersTest {
     void threeServersShareOneMountAndAStandbyTakesOverAfterTheLast() throws Exception {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress database = postgres.database();
-        List<StoreServer> servers = new ArrayList<>();
+        List<ServerSupervisor> servers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             servers.add(start(config(database, true)));
         }
-        StoreServer standby = start(config(database, false));
+        ServerSupervisor standby = start(config(database, false));
         List<LocalNamespace> namespaces = servers.stream().map(ActiveServersTest::namespace).toList();
 
         namespaces.get(1).setQuota(MOUNT, ROOT, 0, 3);
@@ -136,13 +139,13 @@ class ActiveServersTest {
                 () -> namespaces.get(2).setLock(MOUNT, wanted, 5_000).outcome() == LockResult.Outcome.GRANTED);
 
         assertFalse(standby.serving().isDone());
-        servers.forEach(StoreServer::close);
+        servers.forEach(ServerSupervisor::close);
         LocalNamespace alone = namespace(standby);
         assertEquals(Reason.QUOTA_EXCEEDED,
                 assertThrows(NamespaceException.class, () -> create(alone, "fourth")).reason());
         alone.setQuota(MOUNT, ROOT, 0, 4);
         create(alone, "fourth");
-        assertEquals(0, standby.serving().join().database().check(_ -> {}).findings());
+        assertEquals(0, databaseOf(standby).check(_ -> {}).findings());
     }
 
     @Test
@@ -151,7 +154,7 @@ class ActiveServersTest {
         PostgresAddress database = postgres.database();
         NokvConfig config = config(database, true).withTls(Certificates.withAuthority("server", false));
         LocalNamespace leader = namespace(start(config));
-        StoreServer follower = start(config);
+        ServerSupervisor follower = start(config);
         leader.users().create("root", ScramVerifier.ofNoPassword(), true);
         leader.users().create("ada", ScramVerifier.ofNoPassword(), false);
         leader.users().grant("ada", MOUNT, ROOT, Privilege.WRITE);
@@ -172,7 +175,7 @@ class ActiveServersTest {
     @Tag(Tier.SLOW)
     void workersOnAllServersClaimEachItemOnceWhileTheLeaderStops() throws Exception {
         PostgresAddress database = InstalledPostgres.shared().database();
-        List<StoreServer> servers = new ArrayList<>();
+        List<ServerSupervisor> servers = new ArrayList<>();
         List<String> urls = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             servers.add(start(config(database, true)));

@@ -1,5 +1,7 @@
 package io.nokv.server.standalone;
 
+import static io.nokv.server.supervisor.Servers.databaseOf;
+import static io.nokv.server.supervisor.Servers.serving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -12,6 +14,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.nokv.base.error.Closer;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -28,10 +31,10 @@ import io.nokv.fsmeta.runtime.PostgresRelay.Timing;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.database.Closer;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.PostgresStore;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -77,27 +80,27 @@ class StoreServerTest {
         return resource;
     }
 
-    private StoreServer start(String url, int httpPort) throws IOException {
+    private ServerSupervisor start(String url, int httpPort) throws IOException {
         Path data = Files.createTempDirectory(directory, "server");
         Path file = Files.writeString(directory.resolve("nokv.json"), "{\"store\": {\"url\": \"" + url + "\"}}");
         NokvConfig config = ConfigFile.find(file, directory).withPorts(null, 0, 0, httpPort).withPostgresPort(0);
-        return closeLater(StoreServer.start(data, config));
+        return closeLater(PostgresDeployment.start(data, config));
     }
 
     private static int port(String address) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    private Namespace connect(StoreServer server) {
-        return closeLater(NamespaceClient.connect("127.0.0.1", port(server.serving().join().grpcAddress())));
+    private Namespace connect(ServerSupervisor server) {
+        return closeLater(NamespaceClient.connect("127.0.0.1", port(serving(server).addresses().grpc())));
     }
 
-    private static Connection connectSql(StoreServer server) throws SQLException {
+    private static Connection connectSql(ServerSupervisor server) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:postgresql://" + server.serving().join().postgresAddress() + "/" + MOUNT, "user", null);
+                "jdbc:postgresql://" + serving(server).addresses().postgres() + "/" + MOUNT, "user", null);
     }
 
-    private HttpResponse<String> get(StoreServer server, String path) {
+    private HttpResponse<String> get(ServerSupervisor server, String path) {
         try {
             return http.send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + path)).build(),
                     HttpResponse.BodyHandlers.ofString());
@@ -108,7 +111,7 @@ class StoreServerTest {
         }
     }
 
-    private void awaitHttpProbes(StoreServer server, boolean isReady) {
+    private void awaitHttpProbes(ServerSupervisor server, boolean isReady) {
         Await.until("the HTTP probes to report " + isReady, () -> {
             assertEquals(200, get(server, "/healthz").statusCode());
             return get(server, "/readyz").statusCode() == (isReady ? 200 : 503)
@@ -116,9 +119,9 @@ class StoreServerTest {
         });
     }
 
-    private static ServingStatus grpcHealth(StoreServer server) {
+    private static ServingStatus grpcHealth(ServerSupervisor server) {
         ManagedChannel channel = Grpc
-                .newChannelBuilder(server.serving().join().grpcAddress(), InsecureChannelCredentials.create()).build();
+                .newChannelBuilder(serving(server).addresses().grpc(), InsecureChannelCredentials.create()).build();
         try {
             return HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance()).getStatus();
         } finally {
@@ -135,7 +138,7 @@ class StoreServerTest {
     }
 
     /** Waits until the server has taken the lease {@code times} times in all, and serves. */
-    private void awaitOpening(StoreServer server, InstalledPostgres postgres, String database, int times) {
+    private void awaitOpening(ServerSupervisor server, InstalledPostgres postgres, String database, int times) {
         Await.until("the namespace to be reopened",
                 () -> postgres.count(database, "SELECT count(*) FROM takes") >= times);
         awaitHttpProbes(server, true);
@@ -154,7 +157,7 @@ class StoreServerTest {
         InstalledPostgres primary = closeLater(InstalledPostgres.own());
         InstalledPostgres replica = closeLater(primary.replica());
         String url = "postgresql://postgres@127.0.0.1:" + primary.port() + ",127.0.0.1:" + replica.port() + "/postgres";
-        StoreServer server = start(url, 0);
+        ServerSupervisor server = start(url, 0);
         countLeaseTakes(primary, "postgres");
         Namespace before = connect(server);
         create(before, "old", NewInode.file(0644));
@@ -198,9 +201,9 @@ class StoreServerTest {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresRelay relay = closeLater(new PostgresRelay(postgres.port()));
         PostgresAddress address = relay.address(postgres.database());
-        StoreServer server = start(address + "?sslmode=disable", 0);
+        ServerSupervisor server = start(address + "?sslmode=disable", 0);
         countLeaseTakes(postgres, address.database());
-        StoreServer standby = start(address + "?sslmode=disable", 0);
+        ServerSupervisor standby = start(address + "?sslmode=disable", 0);
         awaitHttpProbes(server, true);
         assertEquals(ServingStatus.SERVING, grpcHealth(server));
 
@@ -232,8 +235,8 @@ class StoreServerTest {
     @Test
     void aStandbyIsAliveButNotReadyAndTakesOverOnTheSameHttpPort() throws Exception {
         String url = InstalledPostgres.shared().database().toString();
-        StoreServer active = start(url, 0);
-        StoreServer standby = start(url, 0);
+        ServerSupervisor active = start(url, 0);
+        ServerSupervisor standby = start(url, 0);
         String standbyAddress = standby.httpAddress();
         awaitHttpProbes(standby, false);
         assertEquals("standby: another server holds the lease\n", get(standby, "/readyz").body());
@@ -242,16 +245,16 @@ class StoreServerTest {
         start(url, port(active.httpAddress())).close();
         active.close();
         awaitHttpProbes(standby, true);
-        assertEquals(standbyAddress, standby.serving().join().httpAddress());
+        assertEquals(standbyAddress, serving(standby).httpAddress());
     }
 
     @Test
     void aTransactionAboveTheDatabasesMessageLimitIsTooLargeAndLeavesNothing() throws Exception {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresRelay relay = closeLater(new PostgresRelay(postgres.port()));
-        StoreServer server = start(relay.address(postgres.database()) + "?sslmode=disable", 0);
+        ServerSupervisor server = start(relay.address(postgres.database()) + "?sslmode=disable", 0);
         relay.inject(request -> request.bytes() > 16 << 20 ? Fault.fatal(Timing.BEFORE, "08P01") : null);
-        Namespace namespace = server.serving().join().database().namespace();
+        Namespace namespace = databaseOf(server).namespace();
         List<Mutation> steps = new ArrayList<>();
         long file = 0;
         for (int i = 0; i < 280; i++) {

@@ -26,6 +26,7 @@ class LayersTest {
             "proto", Set.of(),
             "fsmeta", Set.of("base", "lsm", "raft", "control", "kv", "proto"),
             "load", Set.of("base", "fsmeta"),
+            "cluster", Set.of("base", "lsm", "raft", "control", "kv", "fsmeta"),
             "sql", Set.of("base", "fsmeta", "load", "jdbc")));
 
     private static final Set<String> STORES = Set.of("lsm", "raft", "control", "kv");
@@ -102,7 +103,7 @@ class LayersTest {
     void theRulesSawTheCode() {
         Set<String> layers = new TreeSet<>();
         House.CLASSES.forEach(c -> layers.add(String.valueOf(House.layerOf(c.getPackageName()))));
-        assertTrue(layers.containsAll(Set.of("base", "lsm", "fsmeta", "sql")), "saw only " + layers);
+        assertTrue(layers.containsAll(Set.of("base", "lsm", "fsmeta", "cluster", "sql")), "saw only " + layers);
         assertTrue(House.CLASSES.size() > 100, "saw only " + House.CLASSES.size() + " classes");
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * catches that.
  */
 class PurityTest {
-    private static final Set<String> SIMULATED = Set.of("base", "lsm", "raft", "control", "kv", "fsmeta");
+    private static final Set<String> SIMULATED = Set.of("base", "lsm", "raft", "control", "kv", "fsmeta", "cluster");
 
     /** Packages that touch the machine, each with its reason. */
     private static final Map<String, String> ADAPTERS = Map.of(

@@ -1,0 +1,150 @@
+package io.nokv.cluster.health;
+
+import io.nokv.base.port.Ports;
+import io.nokv.cluster.member.Membership;
+import io.nokv.cluster.member.NodeStatus;
+import io.nokv.cluster.member.Peers;
+import io.nokv.raft.store.RaftStore;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls every other member, and drops the connections to one that has stopped responding. Calls in flight then fail instead of waiting for TCP, and
+ * the next call resolves the member's name again. Thread-safe.
+ */
+public final class PeerMonitor implements AutoCloseable {
+    private static final long TIMEOUT_MILLIS = 1_000;
+    private static final long HEARD_NANOS = 900_000_000L;
+    private static final long POLL_NANOS = 500_000_000L;
+    /** In a cluster with up to this many other members, all are polled that often. */
+    private static final int FEW_MEMBERS = 4;
+    private static final long MAX_POLL_NANOS = 10_000_000_000L;
+    private static final long RETRY_NANOS = 200_000_000L;
+    /** Each failed poll counts for at most its timeout, so that a pause of this process disconnects nobody. */
+    private static final long DISCONNECT_NANOS = 2_000_000_000L;
+
+    private final Membership membership;
+    private final Peers peers;
+    private final RaftStore store;
+    private final LongConsumer reconnectRaft;
+    private final Ports ports;
+    private final LongSupplier rootLeader;
+    private final Set<Long> polled = ConcurrentHashMap.newKeySet();
+    private final Set<Long> failing = ConcurrentHashMap.newKeySet();
+    private final Map<Long, NodeStatus> responses = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    public PeerMonitor(Membership membership, Peers peers, RaftStore store, LongConsumer reconnectRaft, Ports ports,
+            LongSupplier rootLeader) {
+        this.rootLeader = rootLeader;
+        this.store = store;
+        this.membership = membership;
+        this.peers = peers;
+        this.reconnectRaft = reconnectRaft;
+        this.ports = ports;
+    }
+
+    /** Starts to poll the members that are not polled yet. */
+    void pollNewMembers() {
+        for (long id : membership.addresses().keySet()) {
+            if (id != membership.id() && polled.add(id)) {
+                ports.scheduler().execute("peer-monitor", () -> poll(id));
+            }
+        }
+    }
+
+    /** Returns false if the last poll of a member failed or reached another cluster. */
+    boolean responds(long id) {
+        return !failing.contains(id);
+    }
+
+    /** Returns whether the heartbeats of a member arrive. */
+    boolean isHeard(long id) {
+        long silentNanos = store.silentNanos(id);
+        return silentNanos >= 0 && silentNanos < HEARD_NANOS;
+    }
+
+    /** Returns whether a member that responds knows a leader. */
+    boolean anyKnowsLeader() {
+        return responses.values().stream().anyMatch(node -> node.leaderId() != 0);
+    }
+
+    private void poll(long id) {
+        long silentNanos = 0;
+        boolean disconnected = false;
+        try {
+            for (String address = addressOf(id); address != null; address = addressOf(id)) {
+                long begun = ports.clock().monotonicNanos();
+                NodeStatus node = peers.status(address, TIMEOUT_MILLIS);
+                if (node == null && isHeard(id)) {
+                    // Its heartbeats arrive, so it is more likely overloaded than cut off.
+                    node = peers.status(address, 2 * TIMEOUT_MILLIS);
+                }
+                if (node != null && membership.fence().accepts(address, node) && node.id() == id) {
+                    if (disconnected) {
+                        // A connection that was opened during the outage may still be backing off.
+                        peers.disconnectForwarded(address);
+                        disconnected = false;
+                    }
+                    responses.put(id, node);
+                    failing.remove(id);
+                    silentNanos = 0;
+                    awaitNextPoll(id);
+                    continue;
+                }
+                responses.remove(id);
+                failing.add(id);
+                long tookNanos = ports.clock().monotonicNanos() - begun;
+                if (tookNanos < RETRY_NANOS) {
+                    ports.scheduler().pause(RETRY_NANOS);
+                }
+                silentNanos += Math.clamp(tookNanos, RETRY_NANOS, TIMEOUT_MILLIS * 1_000_000L);
+                if (silentNanos >= DISCONNECT_NANOS && !closed) {
+                    silentNanos = 0;
+                    disconnected = true;
+                    peers.disconnect(address);
+                    reconnectRaft.accept(id);
+                }
+            }
+        } finally {
+            responses.remove(id);
+            failing.remove(id);
+            polled.remove(id);
+        }
+    }
+
+    /**
+     * Waits after a successful poll. In a larger cluster, the interval grows with the number of members, so that the cost of polling does not. It stays short
+     * for the root region's leader, while no leader responds, and once a member's heartbeats stop.
+     */
+    private void awaitNextPoll(long id) {
+        boolean wasHeard = isHeard(id);
+        long intervalNanos = polled.size() <= FEW_MEMBERS
+                ? POLL_NANOS
+                : Math.min(MAX_POLL_NANOS, POLL_NANOS * polled.size());
+        long waitedNanos = 0;
+        do {
+            ports.scheduler().pause(POLL_NANOS);
+            waitedNanos += POLL_NANOS;
+        } while (waitedNanos < intervalNanos && !closed && !isUrgent(id) && (!wasHeard || isHeard(id)));
+    }
+
+    private boolean isUrgent(long id) {
+        long leader = rootLeader.getAsLong();
+        return leader == 0 || leader == id || failing.contains(leader);
+    }
+
+    /** Returns null when the member is no longer to be polled. */
+    private @Nullable String addressOf(long id) {
+        return !closed && membership.addresses().containsKey(id) ? membership.addressOf(id) : null;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,69 @@
+package io.nokv.cluster.member;
+
+import io.nokv.base.port.FairMutex;
+import io.nokv.base.port.Ports;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsIo;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Keeps a node away from other clusters, and out of service for good once its own cluster has been replaced by a recovered one. Thread-safe. */
+public final class ClusterFence {
+    private static final System.Logger LOG = System.getLogger(ClusterFence.class.getName());
+
+    private final Supplier<String> clusterId;
+    private final Vfs files;
+    private final FairMutex writing;
+    private final Consumer<String> onFenced;
+    /** The ids of the other clusters that were last seen, by the address of a member. */
+    private final Map<String, String> foreign = new ConcurrentHashMap<>();
+
+    /** @param onFenced receives the reason why this node must stop */
+    ClusterFence(Supplier<String> clusterId, Ports ports, Consumer<String> onFenced) {
+        this.clusterId = clusterId;
+        this.files = ports.vfs();
+        this.writing = new FairMutex(ports.scheduler());
+        this.onFenced = onFenced;
+    }
+
+    /** Returns whether the node that responded at a member's address may be of this cluster. Fences this node if it is of a successor. */
+    public boolean accepts(String address, NodeStatus node) {
+        String own = clusterId.get();
+        String other = node.clusterId();
+        if (Releases.isOlder(node)) {
+            if (!Releases.UPGRADE.equals(foreign.put(address, Releases.UPGRADE))) {
+                LOG.log(System.Logger.Level.ERROR,
+                        "the node at " + address + " " + Releases.UPGRADE + ". This node exchanges no data with it");
+            }
+            return false;
+        }
+        if (!ClusterIds.differ(own, other)) {
+            foreign.remove(address);
+            return true;
+        }
+        if (ClusterIds.replaces(other, own)) {
+            fence("this node's cluster " + own + " was replaced by the recovered cluster " + other + " at " + address
+                    + "; to use this machine again, move its data directory away and start it with an empty one");
+        } else if (!other.equals(foreign.put(address, other))) {
+            LOG.log(System.Logger.Level.ERROR, "the node at " + address + " belongs to the cluster " + other
+                    + ", and this node to " + own
+                    + "; the two nodes will not communicate. Check their data directories and addresses");
+        }
+        return false;
+    }
+
+    private void fence(String reason) {
+        writing.acquire();
+        try {
+            if (!files.exists(NodeFiles.FENCED)) {
+                VfsIo.replace(files, "", NodeFiles.FENCED, (reason + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        } finally {
+            writing.release();
+            onFenced.accept(reason);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.nokv.cluster.member;
+
+/**
+ * The state that a node reports to the other nodes.
+ *
+ * @param protocol its version of the protocol between nodes; see {@link Releases}
+ * @param clusterId empty while the node does not know its cluster
+ * @param directoryId the id of its data directory
+ * @param leaderId the leader of the root region; 0 if the node knows none
+ * @param problem why the node does not count towards a majority; empty if it does
+ */
+public record NodeStatus(long id, int protocol, String clusterId, String directoryId, long leaderId, String problem) {}

@@ -1,0 +1,23 @@
+package io.nokv.server.supervisor;
+
+import io.nokv.server.config.NokvConfig;
+
+/** The HOST:PORT of each protocol for clients; empty strings where a server does not listen. */
+public record ClientAddresses(String jdbc, String postgres, String grpc) {
+    static final ClientAddresses NONE = new ClientAddresses("", "", "");
+
+    static ClientAddresses of(ClientServers servers) {
+        return new ClientAddresses(servers.jdbcAddress(), servers.postgresAddress(), servers.grpcAddress());
+    }
+
+    /** Returns {@code config} with these ports, so that a port which the system has chosen stays the same. */
+    NokvConfig pinnedIn(NokvConfig config) {
+        return equals(NONE)
+                ? config
+                : config.withPorts(null, port(jdbc), port(grpc), null).withPostgresPort(port(postgres));
+    }
+
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+}

@@ -1,0 +1,65 @@
+package io.nokv.server.cluster.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.cluster.health.NodeHealth;
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
+import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.Region;
+import io.nokv.proto.cluster.v1.RegionHealth;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Whoever stops one node after the other goes by this. */
+class ClusterSummaryTest {
+    private static final Node LEADS = Node.newBuilder().setServes(true).setLeaderId(1).build();
+    private static final Node FOLLOWS = Node.newBuilder().setLeaderId(1).build();
+
+    private static String summary(Node first, Node second, Node third) {
+        Map<Integer, Node> nodes = new HashMap<>();
+        nodes.put(1, first);
+        nodes.put(2, second);
+        nodes.put(3, third);
+        return ClusterSummary.of(nodes, Set.of(1, 2, 3)).toString();
+    }
+
+    @Test
+    void onlyNodesThatTakePartMakeOthersDispensable() {
+        String last = "The cluster serves. No further node may fail.";
+        assertEquals("The cluster serves. 1 more of its nodes may fail.", summary(LEADS, FOLLOWS, FOLLOWS));
+        assertEquals(last, summary(LEADS, FOLLOWS, null));
+        assertEquals(last, summary(LEADS, FOLLOWS, Node.newBuilder().setProblem("starting").build()));
+        assertEquals(last, summary(LEADS, FOLLOWS, FOLLOWS.toBuilder().setProblem("its disk is full").build()));
+        assertEquals(last, summary(LEADS, FOLLOWS, Node.getDefaultInstance()));
+    }
+
+    private static ClusterSummary withRegion(Node leader, RegionHealth health) {
+        return ClusterSummary.of(Map.of(1, LEADS, 2, leader, 3, FOLLOWS), Set.of(1, 2, 3), ListRegionsResponse
+                .newBuilder().addRegions(Region.newBuilder().setId(7).setLeaderId(2).setHealth(health)).build());
+    }
+
+    @Test
+    void aRegionNeedsALeaderThatCanCommit() {
+        Node second = FOLLOWS.toBuilder().setId(2).build();
+        Node stalled = second.toBuilder().setProblem(NodeHealth.CANNOT_COMMIT + "its disk hangs").build();
+        assertTrue(withRegion(second, RegionHealth.REGION_HEALTH_UNDER_REPLICATED).isAvailable());
+        for (ClusterSummary summary : List.of(withRegion(second, RegionHealth.REGION_HEALTH_UNAVAILABLE),
+                withRegion(stalled, RegionHealth.REGION_HEALTH_HEALTHY))) {
+            assertFalse(summary.isAvailable());
+            assertEquals("The cluster is partly available: 1 region has no leader that can commit.",
+                    summary.toString());
+        }
+    }
+
+    @Test
+    void nodesThatStartAreThere() {
+        Node starts = Node.newBuilder().setProblem("starting").build();
+        assertEquals("The cluster does not serve yet: its nodes are choosing a leader.", summary(starts, starts, null));
+        assertEquals("The cluster does not serve: 2 of its nodes must run, and 1 answer.", summary(null, starts, null));
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of the life cycle of servers. */
+package io.nokv.server.supervisor;
