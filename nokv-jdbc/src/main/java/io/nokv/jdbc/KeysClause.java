@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Adds to the text of a change the clause RETURNING for the columns that {@code getGeneratedKeys} is to give. */
 final class KeysClause {
-    private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
+    private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
     /** Tables whose new rows get an inode. */
     private static final Set<String> NUMBERED = Set.of("ENTRIES", "DENTRIES");
 

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /** Whether a script has changes that nobody committed, from its own words: JDBC does not tell. */
 final class OpenTransaction {
-    private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
+    private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
 
     private boolean block;
     private boolean manual;
@@ -18,9 +18,10 @@ final class OpenTransaction {
         if (!first.equals("WITH")) {
             return CHANGES.contains(first);
         }
-        // The main statement follows the closing parenthesis of the last WITH query.
+        // The main statement follows the closing parenthesis of the last WITH query, and an item an opening one.
         SqlLexer lexer = new SqlLexer(command);
-        for (boolean follows = false; lexer.nextSignificant() != SqlLexer.Kind.END; follows = lexer.is(')')) {
+        for (boolean follows = false; lexer.nextSignificant() != SqlLexer.Kind.END; follows = lexer.is(')')
+                || lexer.is('(')) {
             if (follows && CHANGES.contains(lexer.word())) {
                 return true;
             }

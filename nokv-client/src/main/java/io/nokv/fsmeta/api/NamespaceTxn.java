@@ -80,6 +80,14 @@ public interface NamespaceTxn extends NamespaceView {
      */
     default void readUnsynced() {}
 
+    /**
+     * Returns a view that shows this transaction's changes so far, and none of its later changes. The caller closes it before the transaction opens
+     * another one, goes back to an earlier mark or commits.
+     */
+    default NamespaceView frozenView() {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction has no frozen views");
+    }
+
     /** Invalidates a mark and all later ones, and keeps the changes. A long transaction saves memory by this. */
     default void release(int mark) {}
 

@@ -107,6 +107,11 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
+    public NamespaceView frozenView() {
+        return new GuardedView<>(all.frozenView(), rights);
+    }
+
+    @Override
     public int mark() {
         return all.mark();
     }

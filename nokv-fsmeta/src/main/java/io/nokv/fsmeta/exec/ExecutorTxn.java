@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
@@ -110,15 +111,52 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     /** With what this transaction changes. */
     @Override
     public List<Quota> quotas(String mount) {
+        return withUsage(mount, changes.usage);
+    }
+
+    private List<Quota> withUsage(String mount, UsageChanges usage) {
         List<Quota> committed = super.quotas(mount);
         return call(() -> {
             long number = sources.mounts().number(txn, mount);
             return committed.stream().map(q -> {
-                UsageChanges.Change own = changes.usage.of(number, q.scope());
+                UsageChanges.Change own = usage.of(number, q.scope());
                 return new Quota(q.mount(), q.scope(), q.limitBytes(), q.limitInodes(), q.usedBytes() + own.bytes(),
                         q.usedInodes() + own.inodes());
             }).toList();
         });
+    }
+
+    @Override
+    public NamespaceView frozenView() {
+        return call(() -> new FrozenView(txn.freeze(), changes.usage.copy()));
+    }
+
+    /** It has no record of the pending changes of directories, so it counts entries instead of reading totals. */
+    private final class FrozenView extends ExecutorView {
+        private final Txn frozen;
+        private final UsageChanges usage;
+
+        FrozenView(Txn frozen, UsageChanges usage) {
+            super(ExecutorTxn.this.sources, frozen, null);
+            this.frozen = frozen;
+            this.usage = usage;
+        }
+
+        @Override
+        boolean movesWithin(String mount) {
+            return changes.movesWithin(mount);
+        }
+
+        @Override
+        public List<Quota> quotas(String mount) {
+            return withUsage(mount, usage);
+        }
+
+        @Override
+        public void close() {
+            super.close();
+            frozen.close();
+        }
     }
 
     @Override

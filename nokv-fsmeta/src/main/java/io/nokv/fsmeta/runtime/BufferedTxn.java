@@ -25,6 +25,8 @@ import java.util.function.LongFunction;
 class BufferedTxn implements Txn {
     private View view;
     final WriteBuffer buffer = new WriteBuffer();
+    /** The writes that reads see: the buffer, or in a {@linkplain #freeze frozen view} those of another transaction. */
+    private BufferedWrites visible = buffer;
     private final Set<Long> announced = new TreeSet<>();
     private final Map<Long, Timestamp> required = new TreeMap<>();
     /** Null until the transaction first moves to a later version. */
@@ -56,8 +58,8 @@ class BufferedTxn implements Txn {
         requireOpen();
         ByteWriter out = new ByteWriter();
         List<byte[]> counters = new ArrayList<>();
-        for (var own = buffer.up(Bytes.EMPTY, true); own != null
-                && out.size() <= maxBytes; own = buffer.up(own.getKey(), false)) {
+        for (var own = visible.up(Bytes.EMPTY, true); own != null
+                && out.size() <= maxBytes; own = visible.up(own.getKey(), false)) {
             if (own.getValue().replaces()) {
                 encode(out, own.getKey(), own.getValue().value());
             } else if (own.getValue().shows()) {
@@ -76,6 +78,14 @@ class BufferedTxn implements Txn {
         if (value != null) {
             out.bytes(value);
         }
+    }
+
+    @Override
+    public Txn freeze() {
+        requireOpen();
+        BufferedTxn frozen = new BufferedTxn(view);
+        frozen.visible = buffer.freeze();
+        return frozen;
     }
 
     @Override
@@ -135,7 +145,7 @@ class BufferedTxn implements Txn {
     @Override
     public byte[] get(byte[] key) {
         requireOpen();
-        WriteBuffer.Change own = buffer.get(key);
+        WriteBuffer.Change own = visible.get(key);
         if (own == null) {
             return view.get(key);
         }
@@ -153,12 +163,12 @@ class BufferedTxn implements Txn {
     public List<byte[]> multiGet(List<byte[]> keys) {
         requireOpen();
         List<byte[]> values = view.multiGet(keys);
-        if (buffer.size() == 0) {
+        if (visible.size() == 0) {
             return values;
         }
         List<byte[]> shown = new ArrayList<>(values.size());
         for (int i = 0; i < values.size(); i++) {
-            WriteBuffer.Change own = buffer.get(keys.get(i));
+            WriteBuffer.Change own = visible.get(keys.get(i));
             shown.add(own == null ? values.get(i) : own.over(values.get(i)));
         }
         return shown;
@@ -167,14 +177,14 @@ class BufferedTxn implements Txn {
     @Override
     public long versionOf(byte[] key) {
         requireOpen();
-        WriteBuffer.Change own = buffer.get(key);
+        WriteBuffer.Change own = visible.get(key);
         return own != null && own.shows() ? 0 : view.versionOf(key);
     }
 
     @Override
     public Versioned getVersioned(byte[] key) {
         requireOpen();
-        WriteBuffer.Change own = buffer.get(key);
+        WriteBuffer.Change own = visible.get(key);
         return own == null || !own.shows() ? view.getVersioned(key) : over(own, beneath(own, key));
     }
 
@@ -182,12 +192,12 @@ class BufferedTxn implements Txn {
     public List<Versioned> multiGetVersioned(List<byte[]> keys) {
         requireOpen();
         List<Versioned> rows = view.multiGetVersioned(keys);
-        if (buffer.size() == 0) {
+        if (visible.size() == 0) {
             return rows;
         }
         List<Versioned> shown = new ArrayList<>(rows.size());
         for (int i = 0; i < rows.size(); i++) {
-            WriteBuffer.Change own = buffer.get(keys.get(i));
+            WriteBuffer.Change own = visible.get(keys.get(i));
             Versioned stored = rows.get(i);
             shown.add(own == null || !own.shows() ? stored : over(own, stored == null ? null : stored.value()));
         }
@@ -204,13 +214,13 @@ class BufferedTxn implements Txn {
         requireOpen();
         byte[] start = from.clone();
         byte[] end = to == null ? null : to.clone();
-        return new MergedRows(view.scan(start, end, reverse), buffer, start, end, reverse);
+        return new MergedRows(view.scan(start, end, reverse), visible, start, end, reverse);
     }
 
     @Override
     public byte[] written(byte[] key) {
         requireOpen();
-        WriteBuffer.Change own = buffer.get(key);
+        WriteBuffer.Change own = visible.get(key);
         return own == null || !own.replaces() ? null : own.over(null);
     }
 
@@ -272,12 +282,12 @@ class BufferedTxn implements Txn {
 
     @Override
     public boolean isReadOnly() {
-        return buffer.size() == 0;
+        return visible.size() == 0;
     }
 
     @Override
     public int size() {
-        return buffer.size();
+        return visible.size();
     }
 
     @Override
@@ -311,6 +321,9 @@ class BufferedTxn implements Txn {
     @Override
     public void close() {
         ended = true;
+        if (visible instanceof FrozenWrites frozen) {
+            frozen.close();
+        }
         buffer.clear();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  */
 final class MergedRows implements View.Rows {
     private final View.Rows stored;
-    private final WriteBuffer buffer;
+    private final BufferedWrites buffer;
     private final byte[] from;
     private final byte[] to;
     private final boolean reverse;
@@ -35,7 +35,7 @@ final class MergedRows implements View.Rows {
     private byte[] value;
 
     /** @param to null: no end */
-    MergedRows(View.Rows stored, WriteBuffer buffer, byte[] from, byte[] to, boolean reverse) {
+    MergedRows(View.Rows stored, BufferedWrites buffer, byte[] from, byte[] to, boolean reverse) {
         this.stored = stored;
         this.buffer = buffer;
         this.from = from;

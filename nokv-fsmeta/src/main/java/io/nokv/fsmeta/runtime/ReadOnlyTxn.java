@@ -124,6 +124,11 @@ final class ReadOnlyTxn implements Txn {
     }
 
     @Override
+    public Txn freeze() {
+        return view.freeze();
+    }
+
+    @Override
     public int mark() {
         return 0;
     }

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What a transaction means to do, one {@link Change} a key, undoable to any earlier point. Not thread-safe. */
-final class WriteBuffer {
+final class WriteBuffer implements BufferedWrites {
     static final int MAX_KEY_BYTES = 4 << 10;
     static final int MAX_VALUE_BYTES = 1 << 20;
     /** A commit holds each key and value in the buffer and in its batch. */
@@ -113,6 +113,7 @@ final class WriteBuffer {
     private boolean staged;
     /** False as long as no change has been {@linkplain Change#isHopeless hopeless}. */
     private boolean mayBeHopeless;
+    private @Nullable FrozenWrites frozen;
 
     private void change(byte[] key, UnaryOperator<Change> change) {
         if (key.length == 0 || key.length > MAX_KEY_BYTES) {
@@ -128,6 +129,9 @@ final class WriteBuffer {
             if (after.value != null && after.value.length > MAX_VALUE_BYTES) {
                 throw NokvException.invalid("value of " + after.value.length + " bytes for key " + Bytes.show(key)
                         + " exceeds the limit of " + MAX_VALUE_BYTES + " bytes");
+            }
+            if (frozen != null) {
+                frozen.beforeWrite(own, before);
             }
             undo.add(new Undo(own, before));
             mayBeHopeless |= after.isHopeless();
@@ -205,22 +209,33 @@ final class WriteBuffer {
         return List.copyOf(all);
     }
 
-    /** The change of a key, or null. */
-    Change get(byte[] key) {
+    /** Returns the writes as they are now. Until the result is closed, the buffer must not be rolled back to an earlier mark. */
+    FrozenWrites freeze() {
+        Invariant.check(frozen == null, "a transaction has one frozen view at a time");
+        frozen = new FrozenWrites(this);
+        return frozen;
+    }
+
+    void unfreeze(FrozenWrites closed) {
+        frozen = closed.equals(frozen) ? null : frozen;
+    }
+
+    @Override
+    public Change get(byte[] key) {
         Change own = changes.isEmpty() ? null : changes.get(key);
         return own == null && spilled != null ? spilled.get(key) : own;
     }
 
-    /** The nearest change at or above {@code key}, above it when not {@code inclusive}; or null. */
-    Map.Entry<byte[], Change> up(byte[] key, boolean inclusive) {
+    @Override
+    public Map.Entry<byte[], Change> up(byte[] key, boolean inclusive) {
         Map.Entry<byte[], Change> own = changes.isEmpty()
                 ? null
                 : inclusive ? changes.ceilingEntry(key) : changes.higherEntry(key);
         return spilled == null ? own : nearer(own, spilled.up(key, inclusive), 1);
     }
 
-    /** The nearest change below {@code key} (null: the end); or null. */
-    Map.Entry<byte[], Change> down(byte[] key) {
+    @Override
+    public Map.Entry<byte[], Change> down(byte[] key) {
         Map.Entry<byte[], Change> own = changes.isEmpty()
                 ? null
                 : key == null ? changes.lastEntry() : changes.lowerEntry(key);
@@ -245,6 +260,9 @@ final class WriteBuffer {
         spilled = spilled == null ? files.get() : spilled;
         int dropped = Math.clamp((long) oldestMark - spilledWrites, 0, undo.size());
         spilled.add(changes, undo.subList(dropped, undo.size()), spilledWrites + dropped);
+        if (frozen != null) {
+            frozen.spill(files);
+        }
         spilledWrites = mark();
         changes.clear();
         undo.clear();
@@ -296,12 +314,13 @@ final class WriteBuffer {
         return mutations;
     }
 
-    int size() {
+    @Override
+    public int size() {
         return size;
     }
 
-    /** Grows whenever something here becomes different. */
-    long changeCount() {
+    @Override
+    public long changeCount() {
         return changeCount;
     }
 

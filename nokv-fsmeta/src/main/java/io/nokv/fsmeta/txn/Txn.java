@@ -101,6 +101,14 @@ public interface Txn extends View, AutoCloseable {
                 "this type of transaction cannot advance to a newer version, which row locks require");
     }
 
+    /**
+     * Returns a view, which must not be written to, of this transaction's writes so far. The caller closes it before this transaction
+     * freezes again, rolls back to an earlier mark, moves to another version or commits.
+     */
+    default Txn freeze() {
+        throw new UnsupportedOperationException("this type of transaction has no frozen views");
+    }
+
     /** Invalidates all marks, so that the memory for rolling back can be freed. */
     default void releaseMarks() {}
 

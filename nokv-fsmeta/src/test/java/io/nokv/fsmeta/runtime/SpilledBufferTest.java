@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,6 +22,7 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.Staging;
 import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -119,6 +121,43 @@ class SpilledBufferTest {
         }
         assertNull(plain.up(last, false));
         spilling.clear();
+    }
+
+    @Test
+    void frozenWritesIgnoreLaterWritesAndSpills() {
+        TestSeed.check(getClass(), random -> {
+            try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
+                TemporarySpace space = staging(new Ports(new ManualClock(), random::nextLong, scheduler, new MemVfs()))
+                        .newSpace(Txn.MAX_SPILLED_BYTES);
+                WriteBuffer earlier = new WriteBuffer();
+                WriteBuffer buffer = new WriteBuffer();
+                for (int i = 0; i < 300; i++) {
+                    byte[] key = key(random.nextInt(600));
+                    earlier.put(key, key(i), 0);
+                    buffer.put(key, key(i), 0);
+                }
+                try (FrozenWrites frozen = buffer.freeze()) {
+                    for (int step = 0; step < 2_000; step++) {
+                        buffer.delete(key(random.nextInt(600)));
+                        if (random.nextInt(100) == 0) {
+                            buffer.spill(Integer.MAX_VALUE, () -> new SpilledChanges(space, 40_000));
+                        }
+                        byte[] key = key(random.nextInt(600));
+                        assertArrayEquals(shown(earlier.get(key)), shown(frozen.get(key)));
+                        Map.Entry<byte[], WriteBuffer.Change> next = frozen.up(key, true);
+                        while (next != null && !next.getValue().shows()) {
+                            next = frozen.up(next.getKey(), false);
+                        }
+                        assertEquals(show(earlier.up(key, true)), show(next));
+                    }
+                }
+                buffer.clear();
+            }
+        });
+    }
+
+    private static byte[] shown(WriteBuffer.Change change) {
+        return change == null ? Bytes.EMPTY : change.over(Bytes.EMPTY);
     }
 
     @Test

@@ -204,6 +204,11 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
         }
 
         @Override
+        public Txn freeze() {
+            return txn.freeze();
+        }
+
+        @Override
         public int mark() {
             return txn.mark();
         }

@@ -1,20 +1,25 @@
 package io.nokv.sql.catalog;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.schema.impl.AbstractTable;
 import org.apache.calcite.sql.type.SqlTypeName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a temporary table.
  *
  * @param defaults the text of each default expression, by column name
+ * @param generatedAlways the identity columns that a statement cannot assign
  */
 public record TempTable(String name, List<TableColumn> columns, Map<String, String> defaults, List<Index> indexes,
-        OnCommit onCommit) {
+        OnCommit onCommit, Set<String> generatedAlways) {
     /** The schema of temporary tables and views. */
     public static final String SCHEMA = "pg_temp";
     /** The extra last column of {@link Form#NUMBERED}. */
@@ -38,7 +43,9 @@ public record TempTable(String name, List<TableColumn> columns, Map<String, Stri
         /** The rows with their numbers, by which a change deletes them. */
         NUMBERED("nokv_numbered"),
         /** Only the row that RETURNING is evaluated for. */
-        CURRENT("nokv_current");
+        CURRENT("nokv_current"),
+        /** The rows that a change in WITH has returned. Such a table exists only within its statement. */
+        RETURNED("nokv_returned");
 
         private final String schema;
 
@@ -60,7 +67,7 @@ public record TempTable(String name, List<TableColumn> columns, Map<String, Stri
     }
 
     public TempTable withIndexes(List<Index> others) {
-        return new TempTable(name, columns, defaults, List.copyOf(others), onCommit);
+        return new TempTable(name, columns, defaults, List.copyOf(others), onCommit, generatedAlways);
     }
 
     /** Returns the table as JDBC's metadata describe it. */
@@ -76,9 +83,21 @@ public record TempTable(String name, List<TableColumn> columns, Map<String, Stri
         private final TempTable table;
         private final Form form;
 
-        Relation(TempTable table, Form form) {
+        /** The exact types of the columns, if a query has produced them. */
+        private final @Nullable List<RelDataType> computed;
+
+        Relation(TempTable table, Form form, @Nullable List<RelDataType> computed) {
             this.table = table;
             this.form = form;
+            this.computed = computed;
+        }
+
+        /** Creates the table for the result of a change in WITH. */
+        public static Relation returned(String name, List<RelDataType> types) {
+            List<TableColumn> columns = IntStream.range(0, types.size())
+                    .mapToObj(i -> TableColumn.of("nokv_" + i, Column.Type.NULL, 0, 0, true)).toList();
+            return new Relation(new TempTable(name, columns, Map.of(), List.of(), OnCommit.DROP, Set.of()),
+                    Form.RETURNED, types);
         }
 
         public TempTable table() {
@@ -91,6 +110,9 @@ public record TempTable(String name, List<TableColumn> columns, Map<String, Stri
 
         @Override
         public RelDataType getRowType(RelDataTypeFactory types) {
+            if (computed != null) {
+                return types.createStructType(computed, table.columnNames());
+            }
             RelDataTypeFactory.Builder row = types.builder();
             table.columns.forEach(column -> row.add(column.name(), column.type(types)));
             if (form == Form.NUMBERED) {

@@ -20,14 +20,16 @@ final class ChangeRows {
 
     /**
      * @param selected which of the rows belong to this change, by number
-     * @param offset the index of the change's first column in each row
+     * @param knownOffset the index of the change's first known column in each row
+     * @param givenOffset the index of its first given column
      */
-    ChangeRows(Change change, StatementRows rows, IntPredicate selected, int offset, Execution execution) {
+    ChangeRows(Change change, StatementRows rows, IntPredicate selected, int knownOffset, int givenOffset,
+            Execution execution) {
         for (String column : change.known()) {
-            known.put(column, offset + known.size());
+            known.put(column, knownOffset + known.size());
         }
         for (String column : change.given()) {
-            given.put(column, offset + known.size() + given.size());
+            given.put(column, givenOffset + given.size());
         }
         this.rows = rows;
         this.selected = selected;

@@ -85,6 +85,7 @@ final class EntryChanges {
             case INSERT -> insert(row, number);
             case UPDATE -> update(row, number);
             case DELETE -> delete(row);
+            case MERGE -> throw new IllegalArgumentException("a MERGE is applied action by action");
         }
     }
 

@@ -1,11 +1,15 @@
 package io.nokv.sql.change;
 
+import com.google.common.collect.ObjectArrays;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.limit.RowMemory;
+import io.nokv.sql.parse.Change;
+import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.scratch.RankedRows;
+import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +23,9 @@ final class ReturnedRows implements AutoCloseable {
     private final RankedRows later;
     private UnaryOperator<Object[]> keyOfPlace = UnaryOperator.identity();
     private boolean finished;
+    private Change.Verb verb = Change.Verb.INSERT;
 
-    /** @param query has the key as its last parameters; null if nothing is returned */
+    /** @param query takes the {@linkplain ReturningClause#PARAMETERS key and the verb} as its last parameters; null if nothing is returned */
     ReturnedRows(@Nullable Operator query, Execution execution) {
         this.query = query;
         this.execution = execution;
@@ -32,31 +37,37 @@ final class ReturnedRows implements AutoCloseable {
         return query != null;
     }
 
+    /** Sets the change that the following rows come from. */
+    void setVerb(Change.Verb current) {
+        verb = current;
+    }
+
     /** Adds a row as it is now. */
     void add(Object[] key) {
         if (query == null) {
             return;
         }
-        execution.bindLast(key);
+        Object[] parameters = Arrays.copyOf(key, ReturningClause.PARAMETERS);
+        parameters[parameters.length - 1] = verb.name();
+        execution.bindLast(parameters);
         try (Cursor cursor = query.open(execution)) {
-            Object[] row = cursor.next();
-            if (row != null) {
-                reserveEncoding(row, execution);
-                rows.add(row);
+            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                addResult(row);
             }
         }
     }
 
-    /** Reserves the memory for sending a row of RETURNING. It is reserved before the commit, because the response must not fail afterwards. */
-    static void reserveEncoding(Object[] row, Execution execution) {
+    /** Adds a row of the result. The memory for sending it is reserved before the commit, because the response must not fail afterwards. */
+    void addResult(Object[] row) {
         execution.stateOf(ReturnedRows.class, execution.rowMemory()::newSlot)
                 .growTo(RowMemory.ENCODING_COPIES * MemoryBudget.weight(row));
+        rows.add(row);
     }
 
     /** Notes a row that is returned as it is at the end of the statement. */
     void addLater(int source, Supplier<Object[]> place) {
         if (query != null) {
-            later.put(source, place.get());
+            later.put(source, ObjectArrays.concat(place.get(), verb.name()));
         }
     }
 
@@ -67,7 +78,10 @@ final class ReturnedRows implements AutoCloseable {
 
     /** Returns the result, which the caller closes. The rows of {@link #addLater} have the order of their sources. */
     Cursor finish() {
-        later.forEach(place -> add(keyOfPlace.apply(place)));
+        later.forEach(place -> {
+            verb = Change.Verb.valueOf((String) place[place.length - 1]);
+            add(keyOfPlace.apply(Arrays.copyOf(place, place.length - 1)));
+        });
         finished = true;
         return rows.toCursor();
     }

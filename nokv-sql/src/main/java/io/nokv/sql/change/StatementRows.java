@@ -50,6 +50,15 @@ final class StatementRows implements AutoCloseable {
 
     /** Returns a cursor that takes over the rows: closing it closes them. */
     Cursor toCursor() {
+        return cursor(this::close);
+    }
+
+    /** Returns one of any number of cursors over the rows. */
+    Cursor newReader() {
+        return cursor(() -> {});
+    }
+
+    private Cursor cursor(Runnable whenClosed) {
         return new Cursor() {
             private int next;
 
@@ -61,7 +70,7 @@ final class StatementRows implements AutoCloseable {
             @Override
             public void close() {
                 next = size;
-                StatementRows.this.close();
+                whenClosed.run();
             }
         };
     }

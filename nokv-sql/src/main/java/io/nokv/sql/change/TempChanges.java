@@ -2,79 +2,93 @@ package io.nokv.sql.change;
 
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.scan.TempScan;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.temp.TempWriter;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The execution of a change of a temporary table. It streams: the query reads the version before the statement, so it never sees its own rows. */
-public final class TempChanges {
+final class TempChanges {
     private final Change change;
     private final TempWriter writer;
     private final List<String> columns;
-    private final @Nullable Operator returning;
+
     private final Execution execution;
-    private final List<Object[]> returned = new ArrayList<>();
+    private final ReturnedRows returned;
     private long count;
 
     /** @param returning the query of the current row; null without RETURNING */
-    public TempChanges(Change change, TempWriter writer, @Nullable Operator returning, Execution execution) {
+    TempChanges(Change change, TempWriter writer, @Nullable Operator returning, Execution execution) {
         this.change = change;
         this.writer = writer;
         this.columns = change.temporary().columnNames();
-        this.returning = returning;
+        this.returned = new ReturnedRows(returning, execution);
         this.execution = execution;
     }
 
-    public Changes.Done apply(Operator query) {
+    Changes.Done apply(Operator query) {
         int[] given = positions(change);
-        try (Cursor rows = query.open(execution)) {
+        List<int[]> ofActions = change.actions().stream().map(action -> positions(action.change())).toList();
+        try (returned; Cursor rows = query.open(execution)) {
             for (Object[] row = rows.next(); row != null; row = rows.next()) {
                 execution.tick();
                 if (change.verb() == Change.Verb.INSERT) {
-                    insert(row, given);
+                    insert(row, 0, given);
+                } else if (change.verb() == Change.Verb.MERGE) {
+                    if (row[row.length - 1] instanceof Number action) {
+                        merge(row, change.actions().get(action.intValue()), ofActions.get(action.intValue()));
+                    }
                 } else if (writer.isLive((Integer) row[columns.size()])) {
-                    replace(row, 0, given);
+                    replace(change.verb(), row, 0, columns.size() + 1, given);
                 }
             }
+            return new Changes.Done(count, returned.finish());
         }
-        return new Changes.Done(count, Cursor.of(returned));
+    }
+
+    private void merge(Object[] row, Change.Action action, int[] given) {
+        if (action.change().verb() == Change.Verb.INSERT) {
+            insert(row, action.offset(), given);
+        } else if (writer.isLive((Integer) row[columns.size()])) {
+            replace(action.change().verb(), row, 0, action.offset(), given);
+        } else {
+            throw Changes.mergedTwice();
+        }
     }
 
     private int[] positions(Change of) {
         return of.given().stream().mapToInt(columns::indexOf).toArray();
     }
 
-    private void insert(Object[] source, int[] given) {
-        Object[] row = assigned(new Object[columns.size()], given, source, 0);
+    private void insert(Object[] source, int offset, int[] given) {
+        Object[] row = assigned(new Object[columns.size()], given, source, offset);
         Change.Conflict conflict = change.conflict();
         int existing = conflict == null ? -1 : writer.conflictOf(row, conflict.key());
         if (existing < 0) {
             writer.insert(row);
-            changed(row);
+            changed(Change.Verb.INSERT, row);
         } else if (conflict != null && conflict.update() != null) {
             if (writer.isNew(existing)) {
                 throw Changes.affectedTwice();
             }
             if (Boolean.TRUE.equals(source[source.length - 1])) {
-                replace(source, given.length, positions(conflict.update()));
+                replace(Change.Verb.UPDATE, source, given.length, given.length + columns.size() + 1,
+                        positions(conflict.update()));
             }
         }
     }
 
-    /** Deletes or updates a row. From {@code offset} on, the source has its columns, its number, and the new values. */
-    private void replace(Object[] source, int offset, int[] given) {
+    /** Deletes or updates a row. From {@code offset} on, the source has its columns and its number. */
+    private void replace(Change.Verb verb, Object[] source, int offset, int givenOffset, int[] given) {
         Object[] row = Arrays.copyOfRange(source, offset, offset + columns.size());
         writer.delete((Integer) source[offset + row.length]);
-        if (change.verb() != Change.Verb.DELETE) {
-            writer.insert(assigned(row, given, source, offset + row.length + 1));
+        if (verb != Change.Verb.DELETE) {
+            writer.insert(assigned(row, given, source, givenOffset));
         }
-        changed(row);
+        changed(verb, row);
     }
 
     private Object[] assigned(Object[] row, int[] given, Object[] source, int offset) {
@@ -85,18 +99,13 @@ public final class TempChanges {
         return row;
     }
 
-    private void changed(Object[] row) {
+    private void changed(Change.Verb verb, Object[] row) {
         count++;
-        if (returning != null) {
+        if (returned.areWanted()) {
             TempScan.current(execution).clear();
             TempScan.current(execution).add(row);
-            try (Cursor cursor = returning.open(execution)) {
-                for (Object[] result = cursor.next(); result != null; result = cursor.next()) {
-                    execution.budget().charge(MemoryBudget.weight(result));
-                    ReturnedRows.reserveEncoding(result, execution);
-                    returned.add(result);
-                }
-            }
+            returned.setVerb(verb);
+            returned.add(new Object[0]);
         }
     }
 }

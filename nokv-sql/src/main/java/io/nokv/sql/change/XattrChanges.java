@@ -36,6 +36,7 @@ final class XattrChanges {
                 case INSERT -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.CREATE);
                 case UPDATE -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.REPLACE);
                 case DELETE -> new Mutation.RemoveXattr(mount(row), inode(row), name(row));
+                case MERGE -> throw new IllegalArgumentException("a MERGE is applied action by action");
             };
             if (!change.skipsConflicts()) {
                 portions.add(mutation);

@@ -42,7 +42,8 @@ final class LockingAttempts {
      * @param mark the start of the statement in the transaction
      */
     SqlResult run(Run run, NamespaceTxn txn, int mark, Function<Run, SqlResult> attempt) {
-        if (!run.plan().locks() && !WriteLocks.areNeeded(run.plan().change())) {
+        if (!run.plan().locks()
+                && !run.plan().hasPart(part -> part.change() != null && WriteLocks.areNeeded(part.change()))) {
             return attempt.apply(run);
         }
         boolean advances = !context.keepsSnapshot()

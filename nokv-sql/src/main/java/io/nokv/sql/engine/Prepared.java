@@ -5,6 +5,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.type.Dialect;
 import java.util.BitSet;
@@ -46,7 +47,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
 
     @Override
     public Kind kind() {
-        return plan.change() != null ? Kind.CHANGE : Kind.QUERY;
+        return plan.changes() ? Kind.CHANGE : Kind.QUERY;
     }
 
     @Override
@@ -56,7 +57,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
 
     @Override
     public boolean isSessionLocal() {
-        return plan.change() != null && plan.change().temporary() != null;
+        return plan.changes() && !plan.hasPart(ChangePart::changesNamespace);
     }
 
     @Override
@@ -66,7 +67,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
 
     @Override
     public boolean startsShort(boolean holdsRowLocks) {
-        return plan.cheap() && (plan.locks() || (holdsRowLocks && plan.change() != null)) && views.isEmpty()
+        return plan.cheap() && (plan.locks() || (holdsRowLocks && plan.changes())) && views.isEmpty()
                 && !isSessionLocal();
     }
 

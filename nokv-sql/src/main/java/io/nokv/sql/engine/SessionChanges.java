@@ -6,19 +6,18 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.change.ChangePart;
+import io.nokv.sql.change.ChangeParts;
 import io.nokv.sql.change.Changes;
-import io.nokv.sql.change.TempChanges;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
-import io.nokv.sql.exec.Operator;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
-import io.nokv.sql.temp.TempWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +26,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The execution of INSERT, UPDATE, DELETE, COPY and locking queries in one session. A statement that fails has changed nothing. */
+/** The execution of INSERT, UPDATE, DELETE, MERGE, COPY and locking queries in one session. A statement that fails has changed nothing. */
 final class SessionChanges {
     /** An autocommitted change that conflicts with others is run at most this many times. */
     private static final int MAX_ATTEMPTS = 10;
@@ -49,14 +48,16 @@ final class SessionChanges {
 
     SqlResult change(Run run) {
         Change change = run.plan().change();
-        if (change.temporary() != null) {
-            return changeTemporary(run, change, run.plan().operator(), temporary.current().rows(change.tableName()));
+        if (run.plan().parts().size() > 1 || change.temporary() != null) {
+            return changeInParts(run, run.plan().parts(), temporary.current(), !run.plan().columns().isEmpty());
         }
         transaction.requireWritable("change " + change.tableName());
         if (!Changes.isTransactional(change)) {
             return changeRegistry(run);
         }
-        return transaction.inBlock() ? changeInBlock(run) : changeAlone(run);
+        return transaction.inBlock()
+                ? changeInBlock(run)
+                : changeAlone(run, (attempt, txn) -> apply(attempt, txn, true));
     }
 
     /** Runs a query with a locking clause. It is read to its end at once, because it may have to start again. */
@@ -90,7 +91,7 @@ final class SessionChanges {
         }
     }
 
-    private SqlResult changeAlone(Run whole) {
+    private SqlResult changeAlone(Run whole, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
         long start = ports.clock().monotonicNanos();
         for (int attempt = 1;; attempt++) {
             Run run = attempt == 1 ? whole : whole.after((ports.clock().monotonicNanos() - start) / 1_000_000L);
@@ -100,7 +101,7 @@ final class SessionChanges {
                     // The items that other workers have just claimed are then gone, instead of locked until the next sync.
                     alone.readUnsynced();
                 }
-                result = attempts.run(run, alone, alone.mark(), each -> apply(each, alone, true));
+                result = attempts.run(run, alone, alone.mark(), each -> statement.apply(each, alone));
                 alone.commit();
                 return result;
             } catch (RuntimeException e) {
@@ -139,10 +140,9 @@ final class SessionChanges {
     /** @param commits whether the commit follows; its long part is then done here, where it can be cancelled */
     private SqlResult apply(Run run, NamespaceTxn into, boolean commits) {
         Change change = run.plan().change();
-        return returning(run, into, execution -> {
+        return returning(run, into, !run.plan().columns().isEmpty(), execution -> {
             Changes.Done done = Changes.apply(change, WriteLocks.around(change, run.plan().operator()),
-                    run.plan().returning(),
-                    execution, into, ports.clock());
+                    run.plan().parts().getFirst().returning(), execution, into, ports.clock());
             try {
                 if (commits) {
                     into.prepare(execution::tickOfWait);
@@ -156,12 +156,13 @@ final class SessionChanges {
     }
 
     /** Runs a change. The rows of RETURNING are computed before the change is committed. */
-    private SqlResult returning(Run run, NamespaceView view, Function<Execution, Changes.Done> change) {
+    private SqlResult returning(Run run, NamespaceView view, boolean returnsRows,
+            Function<Execution, Changes.Done> change) {
         Execution execution = context.start(run, view);
         SqlResult returned = null;
         try {
             Changes.Done done = change.apply(execution);
-            if (run.plan().returning() == null) {
+            if (!returnsRows) {
                 return new UpdateResult(done.count());
             }
             returned = context.active.result(run, execution, done.returned(), null);
@@ -227,18 +228,44 @@ final class SessionChanges {
         }
     }
 
-    SqlResult changeTemporary(Run run, Change change, Operator query, TempRows target) {
+    /** Runs the query of CREATE TABLE AS, and installs the table with its rows. */
+    SqlResult fill(Run run, TempRows empty, boolean withData) {
+        ChangePart insert = new ChangePart(
+                new Change(Change.Verb.INSERT, null, empty.table(), List.of(), empty.table().columnNames(), false,
+                        null),
+                withData ? run.plan().operator() : _ -> Cursor.empty(), null, true, null);
+        return changeInParts(run, withData && run.plan().changes()
+                ? run.plan().parts().stream().map(part -> part.isMain() ? insert : part).toList()
+                : List.of(insert), temporary.current().with(empty), false);
+    }
+
+    /** The temporary tables change only when the changes of the namespace have succeeded, and in autocommit mode are committed. */
+    private SqlResult changeInParts(Run run, List<ChangePart> parts, TempSchema base, boolean returnsRows) {
+        boolean ofNamespace = parts.stream().anyMatch(ChangePart::changesNamespace);
+        boolean commits = ofNamespace && !transaction.inBlock();
         AtomicReference<SqlResult> result = new AtomicReference<>();
-        AtomicReference<TempRows> written = new AtomicReference<>();
-        BiFunction<Run, NamespaceView, SqlResult> statement = (attempt, view) -> {
-            TempWriter writer = new TempWriter(target);
-            SqlResult done = returning(attempt, view,
-                    execution -> new TempChanges(change, writer, run.plan().returning(), execution).apply(query));
-            written.set(writer.finish());
-            return done;
-        };
+        AtomicReference<TempSchema> written = new AtomicReference<>();
+        BiFunction<Run, NamespaceView, SqlResult> statement = (attempt, view) -> returning(attempt, view, returnsRows,
+                execution -> {
+                    try (ChangeParts running = new ChangeParts(execution, base, ports.clock())) {
+                        written.set(running.run(parts));
+                        if (commits) {
+                            ((NamespaceTxn) view).prepare(execution::tickOfWait);
+                        }
+                        return running.takeResult();
+                    }
+                });
         changeTemporary(() -> {
-            if (run.plan().locks()) {
+            TempTables.requireWithinLimit(base);
+            if (ofNamespace) {
+                transaction.requireWritable("change " + parts.stream().filter(ChangePart::changesNamespace)
+                        .map(part -> Objects.requireNonNull(part.change()).tableName()).findFirst().orElseThrow());
+                result.set(commits ? changeAlone(run, statement::apply) : inBlock(run, statement::apply));
+                if (!commits) {
+                    // The count of the main statement says nothing about the other parts.
+                    transaction.changed(1);
+                }
+            } else if (run.plan().locks()) {
                 transaction.requireWritable("lock rows");
                 result.set(locking(run, statement::apply));
             } else {
@@ -247,7 +274,7 @@ final class SessionChanges {
                     result.set(statement.apply(run, own == null ? transaction.begin() : own));
                 }
             }
-            return temporary.current().with(Objects.requireNonNull(written.get()));
+            return Objects.requireNonNull(written.get());
         });
         return Objects.requireNonNull(result.get());
     }

@@ -82,7 +82,7 @@ final class SessionContext {
             run.locks().attachTo(execution);
         }
         if (run.plan().usesPaths() && view instanceof NamespaceTxn txn
-                && (run.locks() != null || run.plan().change() != null)) {
+                && (run.locks() != null || run.plan().changes())) {
             SelectedPaths.track(execution, txn);
         }
         if (run.plan().locks() || transaction.holdsRowLocks()) {

@@ -13,20 +13,19 @@ import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.IndexChanges;
 import io.nokv.sql.change.UserChanges;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.ParameterValues;
-import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.PlannedStatement;
-import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -82,11 +81,13 @@ final class SessionExecutor implements SqlExecutor {
         return switch (StatementParser.definition(sql)) {
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
-            case RelationStatement statement -> new PreparedRelationStatement(sql, statement,
-                    statement instanceof RelationStatement.CreateTableAs table
-                            ? plans.prepare(table.query(), declared)
-                            : null,
-                    tempCommands.handles(statement));
+            case RelationStatement.CreateTableAs table -> {
+                Prepared query = plans.prepare(table.query(), declared);
+                yield new PreparedRelationStatement(sql, table, query,
+                        !query.plan().hasPart(ChangePart::changesNamespace));
+            }
+            case RelationStatement statement ->
+                new PreparedRelationStatement(sql, statement, null, tempCommands.handles(statement));
             case null, default -> plans.prepare(sql, declared);
         };
     }
@@ -120,21 +121,24 @@ final class SessionExecutor implements SqlExecutor {
     private SqlResult run(Prepared prepared, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
         PlannedStatement plan = prepared.plan();
-        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.state().zone(),
-                engine.serverMemory().rows());
-        if (plan.returning() != null && plan.change().table() != null) {
-            bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());
-        }
-        Run run = new Run(plan, bound, statementId, maxRows, timeoutMillis);
+        Run run = new Run(plan, bind(parameters, plan), statementId, maxRows, timeoutMillis);
         return prepared.startsShort(transaction.holdsRowLocks()) && !engine.ports().scheduler().mayWorkLong()
                 ? ShortAttempt.run(context, run, this::run)
                 : run(run);
     }
 
+    private Object[] bind(List<Object> parameters, PlannedStatement plan) {
+        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.state().zone(),
+                engine.serverMemory().rows());
+        return plan.hasPart(part -> part.returning() != null)
+                ? Arrays.copyOf(bound, bound.length + ReturningClause.PARAMETERS)
+                : bound;
+    }
+
     private SqlResult run(Run run) {
         PlannedStatement plan = run.plan();
         return StatementTime.limit(engine.ports().clock(), run.timeoutMillis(),
-                () -> plan.change() != null
+                () -> plan.changes()
                         ? changes.change(run)
                         : plan.locks() ? changes.lockingQuery(run) : query(run));
     }
@@ -166,14 +170,11 @@ final class SessionExecutor implements SqlExecutor {
                 return new UpdateResult(0);
             }
             PlannedStatement query = plans.current(prepared.query()).plan();
-            Run run = new Run(query, ParameterValues.bind(parameters, query.parameters(), context.state().zone()),
+            Run run = new Run(query, bind(parameters, query),
                     statementId,
                     0,
                     timeoutMillis);
-            TempRows empty = tempCommands.create(table, query.columns());
-            return changes.changeTemporary(run, new Change(Change.Verb.INSERT, null, empty.table(), List.of(),
-                    empty.table().columnNames(), false, null),
-                    table.withData() ? query.operator() : _ -> Cursor.empty(), empty);
+            return changes.fill(run, tempCommands.create(table, query.columns()), table.withData());
         }
         if (tempCommands.handles(statement)) {
             changes.changeTemporary(() -> tempCommands.apply(statement));

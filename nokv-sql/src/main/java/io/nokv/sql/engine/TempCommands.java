@@ -9,8 +9,10 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempSequence;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -23,7 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The execution of statements that define temporary tables and views. Each returns the schema after it, and modifies nothing. */
+/** The execution of statements that define temporary tables, sequences and views. Each returns the schema after it, and modifies nothing. */
 final class TempCommands {
     private final TempTables tables;
     private final SessionPlans plans;
@@ -52,6 +54,15 @@ final class TempCommands {
             case RelationStatement.DropTables drop -> drop(drop);
             case RelationStatement.DropViews drop -> drop(drop);
             case RelationStatement.Truncate truncate -> truncate(truncate);
+            case RelationStatement.CreateSequence sequence ->
+                isNew(sequence.definition().name(), sequence.ifNotExists())
+                        ? tables.current().with(new TempSequence(sequence.definition()))
+                        : tables.current();
+            case RelationStatement.DropSequences drop -> drop(drop);
+            case RelationStatement.Analyze analyze -> {
+                analyze.queries().forEach(query -> plans.prepare(query, List.of()));
+                yield tables.current();
+            }
             case RelationStatement.CreateTableAs _,RelationStatement.GrantViews _ ->
                 throw new AssertionError(statement);
         };
@@ -60,7 +71,8 @@ final class TempCommands {
     /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
     boolean isNew(String name, boolean ifNotExists) {
         TempDefinitions existing = tables.current().definitions();
-        boolean taken = existing.has(name) || existing.tableOfIndex(name).isPresent();
+        boolean taken = existing.has(name) || existing.tableOfIndex(name).isPresent()
+                || tables.current().sequences().containsKey(name);
         if (taken && !ifNotExists) {
             throw SqlState.DUPLICATE_TABLE.failure("relation \"" + name + "\" already exists");
         }
@@ -87,6 +99,7 @@ final class TempCommands {
         }
         List<TableColumn> columns = new ArrayList<>();
         Map<String, String> defaults = new TreeMap<>();
+        TempSchema schema = tables.current();
         for (RelationStatement.ColumnSpec spec : statement.columns()) {
             Column type = typed.columns().get(columns.size());
             boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
@@ -94,15 +107,24 @@ final class TempCommands {
                     !spec.notNull() && primary.stream().noneMatch(key -> key.columns().contains(spec.name()))));
             if (spec.initial() != null) {
                 defaults.put(spec.name(), spec.initial());
+            } else if (spec.sequence() != null) {
+                String stem = statement.name() + "_" + spec.name() + "_seq";
+                String name = stem;
+                for (int i = 1; !isNew(name, true); i++) {
+                    name = stem + i;
+                }
+                schema = schema.with(new TempSequence(spec.sequence().ownedBy(statement.name(), name)));
+                defaults.put(spec.name(), SequenceFunctions.nextValueOf(name));
             }
         }
         requireDistinct(columns.stream().map(TableColumn::name).toList());
         TempTable table = new TempTable(statement.name(), List.copyOf(columns), defaults, List.of(),
-                statement.onCommit());
+                statement.onCommit(), statement.columns().stream().filter(RelationStatement.ColumnSpec::generatedAlways)
+                        .map(RelationStatement.ColumnSpec::name).collect(Collectors.toUnmodifiableSet()));
         for (RelationStatement.IndexSpec key : statement.keys()) {
             table = withIndex(table, key);
         }
-        return tables.current().with(tables.create(table));
+        return schema.with(tables.create(table));
     }
 
     /** Returns the empty table for CREATE TABLE AS. Its columns have no lengths or constraints. */
@@ -110,7 +132,7 @@ final class TempCommands {
         return tables.create(new TempTable(statement.name(),
                 renamed(result, statement.columns()).stream()
                         .map(column -> TableColumn.of(column.label(), storable(column), 0, 0, true)).toList(),
-                Map.of(), List.of(), statement.onCommit()));
+                Map.of(), List.of(), statement.onCommit(), Set.of()));
     }
 
     private static Column.Type storable(Column column) {
@@ -229,6 +251,30 @@ final class TempCommands {
         TempSchema schema = tables.current();
         for (RelationStatement.Name name : statement.names()) {
             schema = schema.with(tables.create(table(schema, name).table()));
+            if (statement.restartsIdentity()) {
+                for (TempSequence sequence : schema.sequencesOf(name.name())) {
+                    schema = schema.with(new TempSequence(sequence.definition()));
+                }
+            }
+        }
+        return schema;
+    }
+
+    private TempSchema drop(RelationStatement.DropSequences statement) {
+        TempSchema schema = tables.current();
+        for (RelationStatement.Name name : statement.names()) {
+            TempSequence sequence = name.mayBeTemporary() ? tables.current().sequences().get(name.name()) : null;
+            if (sequence != null && sequence.definition().owner() != null) {
+                throw SqlState.DEPENDENT_OBJECTS.failure("cannot drop sequence " + name.name()
+                        + ", because a column of table " + sequence.definition().owner() + " depends on it");
+            }
+            if (sequence != null) {
+                schema = schema.without(name.name());
+            } else if (isTemporary(name)) {
+                throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + name.name() + "\" is not a sequence");
+            } else if (!statement.ifExists()) {
+                throw SqlState.UNDEFINED_TABLE.failure("sequence \"" + name.name() + "\" does not exist");
+            }
         }
         return schema;
     }

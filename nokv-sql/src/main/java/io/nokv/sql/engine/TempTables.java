@@ -60,13 +60,18 @@ final class TempTables implements AutoCloseable {
         return workspace.temporary();
     }
 
-    /** Installs the result of a statement that has succeeded. */
-    void set(TempSchema schema) {
-        if (schema.tables().size() + schema.definitions().views().size() > MAX_RELATIONS) {
+    /** Fails with 54000 if the schema has too many relations. */
+    static void requireWithinLimit(TempSchema schema) {
+        if (schema.tables().size() + schema.definitions().views().size() + schema.sequences().size() > MAX_RELATIONS) {
             throw SqlState.LIMIT_EXCEEDED
                     .failure("a session can have at most " + MAX_RELATIONS
-                            + " temporary tables and views; drop some of them");
+                            + " temporary tables, views and sequences; drop some of them");
         }
+    }
+
+    /** Installs the result of a statement that has succeeded. */
+    void set(TempSchema schema) {
+        requireWithinLimit(schema);
         long viewBytes = viewBytes(schema);
         if (viewBytes > viewMemory.bytes()) {
             viewMemory.resize(viewBytes);

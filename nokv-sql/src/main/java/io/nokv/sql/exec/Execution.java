@@ -62,7 +62,8 @@ public final class Execution implements Frame, AutoCloseable {
             Workspace workspace) {}
 
     private final LocalNamespace namespace;
-    private final NamespaceView view;
+    private NamespaceView view;
+    private final boolean inTransaction;
     private final Clock clock;
     private final Scheduler scheduler;
     private final Terms terms;
@@ -104,6 +105,7 @@ public final class Execution implements Frame, AutoCloseable {
             OuterSlots outerSlots) {
         this.namespace = namespace;
         this.view = view;
+        this.inTransaction = view instanceof NamespaceTxn;
         this.clock = ports.clock();
         this.scheduler = ports.scheduler();
         this.terms = terms;
@@ -122,6 +124,7 @@ public final class Execution implements Frame, AutoCloseable {
     private Execution(Execution whole) {
         this.namespace = whole.namespace;
         this.view = whole.openView(whole.view.version());
+        this.inTransaction = false;
         this.clock = whole.clock;
         this.scheduler = whole.scheduler;
         this.terms = whole.terms;
@@ -139,7 +142,7 @@ public final class Execution implements Frame, AutoCloseable {
 
     /** Whether another thread can do a part: not within a transaction, whose changes one thread sees, nor with subqueries. */
     boolean isDivisible() {
-        return whole == null && !hasSubQueries && !(view instanceof NamespaceTxn);
+        return whole == null && !hasSubQueries && !inTransaction;
     }
 
     /** The same statement for another thread, which closes it: at the same version, with memory of its own. */
@@ -289,6 +292,11 @@ public final class Execution implements Frame, AutoCloseable {
 
     public NamespaceView view() {
         return view;
+    }
+
+    /** Switches between the statement's transaction and a frozen view of it. */
+    public void readFrom(NamespaceView sameVersion) {
+        view = sameVersion;
     }
 
     /** A view at {@code version}, shared by the statement and closed with it; the statement's own for its own version. */

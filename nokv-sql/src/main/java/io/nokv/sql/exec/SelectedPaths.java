@@ -45,7 +45,7 @@ public final class SelectedPaths {
 
     /** Resolves a path, and records the symlinks that it leads through. They are not among the ancestors of the result. */
     public Entry lookup(NamespacePath path, NamespaceView view, boolean followLast) {
-        if (txn == null || !txn.equals(view)) {
+        if (txn == null || txn.version() != view.version()) {
             return path.lookup(view, followLast);
         }
         List<Long> detours = new ArrayList<>(0);

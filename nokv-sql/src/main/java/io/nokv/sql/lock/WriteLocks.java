@@ -20,10 +20,13 @@ public final class WriteLocks implements Operator {
     private final int inodeField;
     /** The directory of an entry, or else the inode. Its path is the one by which the row may have been selected. */
     private final int placeField;
+    /** Whether the last field is NULL in the rows that the statement leaves unchanged. */
+    private final boolean hasAction;
 
     /** @param columns the names of the input's fields from {@code offset} on */
-    private WriteLocks(Operator input, List<String> columns, int offset) {
+    private WriteLocks(Operator input, List<String> columns, int offset, boolean hasAction) {
         this.input = input;
+        this.hasAction = hasAction;
         this.mountField = columns.contains("mount") ? offset + columns.indexOf("mount") : -1;
         this.inodeField = offset + columns.indexOf("inode");
         this.placeField = columns.contains("parent") ? offset + columns.indexOf("parent") : inodeField;
@@ -48,12 +51,12 @@ public final class WriteLocks implements Operator {
             return query;
         }
         if (change.verb() != Change.Verb.INSERT) {
-            return new WriteLocks(query, change.known(), 0);
+            return new WriteLocks(query, change.known(), 0, change.verb() == Change.Verb.MERGE);
         }
         if (change.table() == NamespaceTable.XATTRS) {
-            return new WriteLocks(query, change.given(), 0);
+            return new WriteLocks(query, change.given(), 0, false);
         }
-        return new WriteLocks(query, change.conflict().update().known(), change.given().size());
+        return new WriteLocks(query, change.conflict().update().known(), change.given().size(), false);
     }
 
     @Override
@@ -93,7 +96,7 @@ public final class WriteLocks implements Operator {
         List<Long> places = new ArrayList<>();
         for (Object[] row : rows) {
             if ((mountField < 0 ? x.mount() : row[mountField]) instanceof String mount
-                    && row[inodeField] instanceof Number inode) {
+                    && row[inodeField] instanceof Number inode && !(hasAction && row[row.length - 1] == null)) {
                 if (!mount.equals(current)) {
                     locks.lockForWrite(x, current, inodes, places);
                     inodes = new ArrayList<>();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.plan.RelOptTable;
 import org.apache.calcite.prepare.CalciteCatalogReader;
+import org.apache.calcite.rel.BiRel;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.TableScan;
@@ -66,7 +67,9 @@ public final class MountScope extends RelHomogeneousShuttle {
     public static Scoped apply(RelNode root, Change change, GivenRows rows, CalciteCatalogReader catalog) {
         RelNode shared = root.accept(new SharedSubQueries());
         List<WrittenNumber> written = WrittenNumber.of(change, rows);
-        TableScan target = change == null || change.verb() == Change.Verb.INSERT ? null : first(shared);
+        TableScan target = change == null || change.verb() == Change.Verb.INSERT
+                ? null
+                : change.verb() == Change.Verb.MERGE ? merged(shared) : first(shared);
         MountScope scope = new MountScope(shared, target, written, catalog);
         RelNode tables = scope.isPlain() ? shared : shared.accept(scope);
         scope.scoped.putAll(scope.references);
@@ -90,6 +93,13 @@ public final class MountScope extends RelHomogeneousShuttle {
     /** Returns the first table in the FROM of a change, or null if a constant condition has removed it. */
     private static TableScan first(RelNode rel) {
         return rel instanceof TableScan scan ? scan : rel.getInputs().isEmpty() ? null : first(rel.getInput(0));
+    }
+
+    /** Returns the target of a MERGE, which is the right side of its topmost join. */
+    private static TableScan merged(RelNode rel) {
+        return rel instanceof BiRel join
+                ? first(join.getRight())
+                : rel.getInputs().isEmpty() ? null : merged(rel.getInput(0));
     }
 
     private boolean isPlain() {

@@ -21,6 +21,18 @@ record WrittenNumber(int column, int mount) {
                     all.add(new WrittenNumber(i, rows.shared().get(i).mount()));
                 }
             }
+        } else if (change != null && change.verb() == Change.Verb.MERGE) {
+            for (Change.Action action : change.actions()) {
+                List<String> given = action.change().given();
+                int mount = action.change().verb() != Change.Verb.INSERT
+                        ? change.known().indexOf("mount")
+                        : given.contains("mount") ? action.offset() + given.indexOf("mount") : -1;
+                for (int i = 0; i < given.size(); i++) {
+                    if (MountFacts.NUMBERS.contains(given.get(i))) {
+                        all.add(new WrittenNumber(action.offset() + i, mount));
+                    }
+                }
+            }
         } else if (change != null) {
             List<String> columns = new ArrayList<>(change.known());
             columns.addAll(change.given());

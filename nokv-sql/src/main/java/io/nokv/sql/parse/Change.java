@@ -13,11 +13,23 @@ import java.util.List;
  * @param given columns that the statement sets
  * @param joined whether a join may find a row several times
  * @param conflict null without ON CONFLICT
+ * @param actions those of a MERGE, whose given columns make up {@code given}. The last column of the query has the index of the row's action, or NULL.
  */
 public record Change(Verb verb, NamespaceTable table, TempTable temporary, List<String> known, List<String> given,
-        boolean joined, Conflict conflict) {
+        boolean joined, Conflict conflict, List<Action> actions) {
+    public Change(Verb verb, NamespaceTable table, TempTable temporary, List<String> known, List<String> given,
+            boolean joined, Conflict conflict) {
+        this(verb, table, temporary, known, given, joined, conflict, List.of());
+    }
+
+    /**
+     * An INSERT, UPDATE or DELETE inside a MERGE.
+     *
+     * @param offset the index of its first given column in the rows of the query
+     */
+    public record Action(Change change, int offset) {}
     public enum Verb {
-        INSERT, UPDATE, DELETE
+        INSERT, UPDATE, DELETE, MERGE
     }
 
     /**

@@ -9,10 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clauses of a change that Calcite's nodes cannot hold.
  *
- * @param from the FROM of an UPDATE or the USING of a DELETE
+ * @param from the FROM of an UPDATE, or the USING of a DELETE or a MERGE
+ * @param whens the WHEN clauses of a MERGE
+ * @param overriding null unless an INSERT has this clause
  */
-public record ChangeClauses(@Nullable SqlNode from, @Nullable OnConflict onConflict) {
-    public static final ChangeClauses NONE = new ChangeClauses(null, null);
+public record ChangeClauses(@Nullable SqlNode from, @Nullable OnConflict onConflict, List<When> whens,
+        @Nullable Overriding overriding) {
+    public static final ChangeClauses NONE = new ChangeClauses(null, null, List.of(), null);
+
+    /** The values of identity columns that an INSERT overrides. */
+    public enum Overriding {
+        SYSTEM, USER
+    }
 
     /**
      * ON CONFLICT.
@@ -23,4 +31,18 @@ public record ChangeClauses(@Nullable SqlNode from, @Nullable OnConflict onConfl
      */
     public record OnConflict(SqlParserPos position, List<String> key, @Nullable String constraint, SqlNodeList columns,
             SqlNodeList values, @Nullable SqlNode where) {}
+
+    /** The rows of the join that a WHEN clause applies to. */
+    public enum Match {
+        MATCHED, NOT_MATCHED_BY_TARGET, NOT_MATCHED_BY_SOURCE
+    }
+
+    /**
+     * A WHEN clause of MERGE.
+     *
+     * @param verb null for DO NOTHING
+     * @param columns the columns that are set; null for an INSERT without a column list
+     */
+    public record When(Match match, @Nullable SqlNode condition, Change.@Nullable Verb verb,
+            @Nullable SqlNodeList columns, SqlNodeList values) {}
 }

@@ -13,12 +13,14 @@ import org.apache.calcite.sql.SqlInsert;
 import org.apache.calcite.sql.SqlJoin;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlMerge;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUpdate;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
 
 /** The translation of a change into a query that finds the rows, and a {@link Change} that says what to do with each. */
 public final class ChangeRewriter {
@@ -45,13 +47,15 @@ public final class ChangeRewriter {
                     null);
         }
         UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter().rewrite(relations
-                .resolve(tree instanceof SqlWith with
-                        ? new SqlWith(with.getParserPosition(), with.withList, query)
-                        : query));
+                .resolve(withBody(tree, query)));
         ChangeTarget target = new ChangeTarget(body, relations);
+        target.allow(parsed.clauses().overriding());
         SqlNode from = parsed.clauses().from();
         if (body instanceof SqlInsert insert) {
             return new InsertRewriter(target, rewriter).rewrite(insert, parsed.clauses().onConflict());
+        }
+        if (body instanceof SqlMerge merge) {
+            return new MergeRewriter(target, merge, parsed.clauses().whens()).rewrite(rewriter);
         }
         if (body instanceof SqlUpdate update) {
             List<TableColumn> columns = target.updated(update.getTargetColumnList());
@@ -72,7 +76,13 @@ public final class ChangeRewriter {
 
     /** Returns the statement without its WITH. */
     static SqlNode body(SqlNode statement) {
-        return statement instanceof SqlWith with ? with.body : statement;
+        return statement instanceof SqlWith with ? body(with.body) : statement;
+    }
+
+    private static SqlNode withBody(SqlNode statement, SqlNode body) {
+        return statement instanceof SqlWith with
+                ? new SqlWith(with.getParserPosition(), with.withList, withBody(with.body, body))
+                : body;
     }
 
     /** The mount analysis relies on the target being the first table. */
@@ -89,7 +99,7 @@ public final class ChangeRewriter {
                 condition);
     }
 
-    static SqlSelect select(SqlParserPos pos, List<SqlNode> items, SqlNode from, SqlNode where) {
+    static SqlSelect select(SqlParserPos pos, List<SqlNode> items, @Nullable SqlNode from, @Nullable SqlNode where) {
         return new SqlSelect(pos, null, new SqlNodeList(items, pos), from, where, null, null, null, null, null, null,
                 null,
                 null);

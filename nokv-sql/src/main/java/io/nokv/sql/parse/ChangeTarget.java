@@ -17,6 +17,7 @@ import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlInsert;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlMerge;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlUpdate;
@@ -37,19 +38,22 @@ final class ChangeTarget {
     private final RelationResolver relations;
     private final @Nullable TempTable temporary;
     private final @Nullable NamespaceTable table;
+    private boolean overridesIdentity;
 
-    /** @param change an INSERT, UPDATE or DELETE */
+    /** @param change an INSERT, UPDATE, DELETE or MERGE */
     ChangeTarget(SqlNode change, RelationResolver relations) {
         this.relations = relations;
         written = switch (change) {
             case SqlInsert insert -> insert.getTargetTable();
             case SqlUpdate update -> update.getTargetTable();
+            case SqlMerge merge -> merge.getTargetTable();
             default -> ((SqlDelete) change).getTargetTable();
         };
         name = (SqlIdentifier) SqlUtil.stripAs(written);
         SqlIdentifier given = switch (change) {
             case SqlUpdate update -> update.getAlias();
             case SqlDelete delete -> delete.getAlias();
+            case SqlMerge merge -> merge.getAlias();
             default -> written instanceof SqlCall as ? as.operand(1) : null;
         };
         temporary = relations.target(name);
@@ -179,16 +183,42 @@ final class ChangeTarget {
         return columns;
     }
 
-    /** Returns the value, or the column's default in place of the keyword DEFAULT. */
+    /** Applies the OVERRIDING clause of an INSERT. */
+    void allow(ChangeClauses.@Nullable Overriding overriding) {
+        overridesIdentity = overriding == ChangeClauses.Overriding.SYSTEM;
+        if (overriding == ChangeClauses.Overriding.USER && temporary != null && !temporary.defaults().isEmpty()) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure("OVERRIDING USER VALUE is not supported; omit the identity column from the INSERT");
+        }
+    }
+
+    /** Fails with 428C9 if a statement must leave a column to its sequence. */
+    void requireAssignable(TableColumn column, boolean inserts) {
+        if (temporary != null && temporary.generatedAlways().contains(column.name())
+                && !(inserts && overridesIdentity)) {
+            throw SqlState.GENERATED_ALWAYS.failure("column \"" + column.name() + "\" is GENERATED ALWAYS; use DEFAULT"
+                    + (inserts ? " or OVERRIDING SYSTEM VALUE" : ""));
+        }
+    }
+
+    /** Returns the value of an UPDATE, or the column's default in place of the keyword DEFAULT. */
     SqlNode value(SqlNode value, TableColumn column) {
-        return value.getKind() == SqlKind.DEFAULT ? defaultOf(column, value.getParserPosition()) : value;
+        return value(value, column, false);
+    }
+
+    private SqlNode value(SqlNode value, TableColumn column, boolean inserts) {
+        if (value.getKind() == SqlKind.DEFAULT) {
+            return defaultOf(column, value.getParserPosition());
+        }
+        requireAssignable(column, inserts);
+        return value;
     }
 
     /** As {@link #value}, for an INSERT. A literal NULL also selects the default of {@code mount} and {@code scope}; a computed NULL is an error. */
     SqlNode insertedValue(SqlNode value, TableColumn column) {
         return nullSelectsDefault(column) && SqlUtil.isNullLiteral(value, true)
                 ? defaultOf(column, value.getParserPosition())
-                : value(value, column);
+                : value(value, column, true);
     }
 
     /** Returns whether an inserted literal NULL selects the default of the column. */

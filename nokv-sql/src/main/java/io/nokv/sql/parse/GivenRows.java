@@ -1,6 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.typing.VolatileCall;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +72,7 @@ public record GivenRows(List<TableColumn> columns, List<List<Cell>> rows, List<S
             Map<String, Shared> known) {
         String text = column.name() + " " + mount + " " + expression;
         // Two parameters, or two random values, look the same.
-        Shared before = text.indexOf('?') < 0 && !text.toUpperCase(Locale.ROOT).contains("RANDOM")
+        Shared before = text.indexOf('?') < 0 && !VolatileCall.mayBeIn(text)
                 ? known.get(text)
                 : null;
         if (before != null) {

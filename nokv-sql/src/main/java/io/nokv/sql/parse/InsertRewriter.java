@@ -77,6 +77,7 @@ final class InsertRewriter {
             query = values(source.getParserPosition(), rows, written);
             query = complete ? query : selected(query, written, columns);
         } else {
+            written.forEach(column -> target.requireAssignable(column, true));
             adaptConstants(source, written, true);
             query = selected(source, written, columns);
         }

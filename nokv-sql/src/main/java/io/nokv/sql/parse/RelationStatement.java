@@ -1,11 +1,12 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TempTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that defines or removes a temporary table or a view. Names are in lower case. */
+/** A statement that defines or removes a temporary table, a sequence or a view. Names are in lower case. */
 public sealed interface RelationStatement extends ParsedStatement {
     /** Returns PostgreSQL's command tag. */
     String tag();
@@ -30,8 +31,10 @@ public sealed interface RelationStatement extends ParsedStatement {
      *
      * @param type the text of its type
      * @param initial the text of its default
+     * @param sequence null unless it is a serial or identity column
      */
-    record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial) {}
+    record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial,
+            @Nullable SequenceDefinition sequence, boolean generatedAlways) {}
 
     /** An index, or a PRIMARY KEY or UNIQUE constraint. A null name is generated. */
     record IndexSpec(@Nullable String name, List<String> columns, boolean unique, boolean primary) {}
@@ -68,7 +71,33 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    record Truncate(List<Name> names) implements RelationStatement {
+    record CreateSequence(SequenceDefinition definition, boolean ifNotExists) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "CREATE SEQUENCE";
+        }
+    }
+
+    record DropSequences(List<Name> names, boolean ifExists) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "DROP SEQUENCE";
+        }
+    }
+
+    /**
+     * ANALYZE. The planner uses no statistics, so it only checks its tables and columns.
+     *
+     * @param queries for each table, a query of the named columns
+     */
+    record Analyze(List<String> queries) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "ANALYZE";
+        }
+    }
+
+    record Truncate(List<Name> names, boolean restartsIdentity) implements RelationStatement {
         @Override
         public String tag() {
             return "TRUNCATE TABLE";

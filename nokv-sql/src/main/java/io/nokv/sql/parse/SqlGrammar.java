@@ -57,14 +57,14 @@ public final class SqlGrammar {
         this.catalog = reader(root);
     }
 
-    private SqlGrammar(SqlGrammar shared, Collection<TempTable> temporary) {
+    private SqlGrammar(SqlGrammar shared, Collection<TempTable> temporary, List<TempTable.Relation> returned) {
         this.types = shared.types;
-        this.catalog = reader(Catalog.withTemporary(shared.catalog.getRootSchema(), temporary));
+        this.catalog = reader(Catalog.withTemporary(shared.catalog.getRootSchema(), temporary, returned));
     }
 
-    /** Returns a grammar whose catalog also has these temporary tables. */
-    public SqlGrammar with(Collection<TempTable> temporary) {
-        return temporary.isEmpty() ? this : new SqlGrammar(this, temporary);
+    /** Returns a grammar whose catalog also has these temporary tables, and these results of changes in WITH. */
+    public SqlGrammar with(Collection<TempTable> temporary, List<TempTable.Relation> returned) {
+        return temporary.isEmpty() && returned.isEmpty() ? this : new SqlGrammar(this, temporary, returned);
     }
 
     private CalciteCatalogReader reader(CalciteSchema root) {
@@ -107,6 +107,7 @@ public final class SqlGrammar {
         /** The first clause to be validated after FROM. */
         @Override
         protected void validateWhereClause(SqlSelect select) {
+            MergeColumns.qualify(select, this);
             CommonColumns.qualify(select, this);
             WholeRows.convert(select, this);
             validateCount(select.getOffset());

@@ -2,9 +2,9 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.function.Builtins;
-import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.typing.Coercions;
@@ -88,6 +88,7 @@ public final class CatalogFunctions {
             DescriptionFunctions.register(functions);
             PrivilegeFunctions.register(functions);
             SessionFunctions.register(functions);
+            SequenceFunctions.register(functions);
             Keywords.register(functions);
             FormatFunctions.register(functions.table);
             DatasetFunctions.register(functions.table);

@@ -78,7 +78,7 @@ final class DescriptionFunctions {
         into.add("pg_get_serial_sequence", TEXT, List.of(TEXT, TEXT), (catalog, a) -> {
             requireColumn(catalog.relations().find(CatalogNames.require(REGCLASS, a.text(0), catalog)).orElseThrow(),
                     a.text(1));
-            return null;
+            return SequenceFunctions.ofColumn(catalog, a.text(0), a.text(1));
         });
     }
 

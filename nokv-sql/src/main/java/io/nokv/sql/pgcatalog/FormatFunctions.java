@@ -6,8 +6,10 @@ import static io.nokv.sql.api.Column.Type.DECIMAL;
 import static io.nokv.sql.api.Column.Type.REGTYPE;
 import static io.nokv.sql.api.Column.Type.VARCHAR;
 
+import com.google.common.collect.Iterables;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.expr.Values;
@@ -19,6 +21,7 @@ import io.nokv.sql.typing.Resolver;
 import io.nokv.sql.typing.Rule;
 import io.nokv.sql.typing.Signature;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -29,10 +32,14 @@ import org.jspecify.annotations.Nullable;
 /** The functions that produce SQL text or readable sizes: {@code format}, {@code quote_ident}, {@code pg_size_pretty} and their relatives. */
 final class FormatFunctions {
     private static final List<String> UNITS = List.of("bytes", "kB", "MB", "GB", "TB", "PB");
+    private static final int MAX_SIZE_DIGITS = 1_000;
     private static final BigDecimal KILO = BigDecimal.valueOf(1_024);
     private static final BigDecimal MAX_IN_UNIT = BigDecimal.valueOf(10_240);
     /** A specifier of format: position, flag, width and type. */
     private static final Pattern SPECIFIER = Pattern.compile("%(?:(\\d{1,9})\\$)?(-*+)(\\d{0,6})(.?)", Pattern.DOTALL);
+
+    private static final Pattern SIZE = Pattern
+            .compile("\\s*+([-+]?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][-+]?\\d{1,4})?)\\s*+(\\S*+)\\s*+");
 
     private FormatFunctions() {}
 
@@ -44,6 +51,7 @@ final class FormatFunctions {
         for (Column.Type number : List.of(BIGINT, DECIMAL)) {
             table.addTotal("PG_SIZE_PRETTY", VARCHAR, List.of(number), v -> size(Values.decimal((Number) v[0])));
         }
+        table.addTotal("PG_SIZE_BYTES", BIGINT, List.of(VARCHAR), v -> bytes((String) v[0]));
         table.add("FORMAT", (Rule) FormatFunctions::resolveFormat);
         table.add("PG_TYPEOF", (Rule) FormatFunctions::resolveTypeOf);
     }
@@ -132,5 +140,24 @@ final class FormatFunctions {
             default -> throw SqlState.INVALID_PARAMETER
                     .failure("unrecognized format() type specifier \"" + type + "\"; use %s, %I, %L or %%");
         };
+    }
+
+    private static long bytes(String text) {
+        Matcher size = SIZE.matcher(text);
+        int power = !size.matches()
+                ? -1
+                : size.group(2).isEmpty() || size.group(2).equalsIgnoreCase("B")
+                        ? 0
+                        : Iterables.indexOf(UNITS, size.group(2)::equalsIgnoreCase);
+        if (power < 0 || size.group(1).length() > MAX_SIZE_DIGITS) {
+            throw SqlState.INVALID_PARAMETER.failure("invalid size: \"" + Casts.shorten(text)
+                    + "\"; use a number and one of the units " + String.join(", ", UNITS));
+        }
+        BigInteger bytes = new BigDecimal(size.group(1)).multiply(KILO.pow(power)).setScale(0, RoundingMode.HALF_UP)
+                .toBigInteger();
+        if (bytes.bitLength() >= Long.SIZE) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure("bigint out of range");
+        }
+        return bytes.longValue();
     }
 }

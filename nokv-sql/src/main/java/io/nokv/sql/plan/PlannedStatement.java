@@ -1,37 +1,54 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.parse.Change;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A statement ready to run. Immutable; shared by all sessions.
  *
  * @param columns of the rows; empty unless it is a query or a change with RETURNING
  * @param operator for a change the query of what to change
- * @param change null unless it is one
- * @param returning the query of one changed row by its key, which its last parameters are; null: the change returns nothing
+ * @param change null unless the main statement is one
+ * @param parts the main statement and the changes in its WITH clause; empty if nothing is changed
  * @param locks whether it executes a FOR UPDATE or FOR SHARE clause
  * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-        OuterSlots outerSlots, Change change, Operator returning,
-        boolean brief, boolean locks, boolean usesPaths, boolean cheap, StatementFragments fragments) {
+        OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean usesPaths,
+        boolean cheap, StatementFragments fragments, List<ChangePart> parts) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-            OuterSlots outerSlots, Change change,
-            Operator returning, boolean brief) {
-        this(sql, columns, parameters, operator, outerSlots, change, returning, brief, false, false, false,
-                null);
+            OuterSlots outerSlots, Change change, boolean brief) {
+        this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, null,
+                List.of());
     }
 
-    PlannedStatement with(StatementFragments all, boolean locksRows, boolean byPaths, boolean isCheap) {
-        return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, returning, brief,
-                locksRows, byPaths, isCheap, all);
+    PlannedStatement with(StatementFragments all, boolean locksRows, boolean byPaths, boolean isCheap,
+            List<ChangePart> changes) {
+        return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
+                byPaths, isCheap, all, changes);
+    }
+
+    /** Returns whether the statement or an item of its WITH clause changes a table. */
+    public boolean changes() {
+        return !parts.isEmpty();
+    }
+
+    /** Returns whether a part of the statement satisfies a condition. */
+    public boolean hasPart(Predicate<ChangePart> condition) {
+        for (ChangePart part : parts) {
+            if (condition.test(part)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -3,16 +3,22 @@ package io.nokv.sql.plan;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.change.ChangePart;
+import io.nokv.sql.change.Changes;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.Change;
+import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.GivenRows;
@@ -27,6 +33,7 @@ import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.convert.ColumnLabels;
 import io.nokv.sql.plan.convert.ConversionBuilder;
 import io.nokv.sql.plan.convert.TimedConverter;
+import io.nokv.sql.plan.convert.WithQueries;
 import io.nokv.sql.plan.physical.Lowering;
 import io.nokv.sql.plan.physical.PlanNode;
 import io.nokv.sql.plan.physical.ShownPlan;
@@ -38,11 +45,19 @@ import io.nokv.sql.plan.rewrite.SubPlans;
 import io.nokv.sql.plan.rewrite.VolatileExtraction;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.calcite.plan.Contexts;
 import org.apache.calcite.plan.ConventionTraitDef;
 import org.apache.calcite.plan.RelOptCluster;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
 import org.apache.calcite.rel.RelNode;
@@ -50,10 +65,10 @@ import org.apache.calcite.rel.RelRoot;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
-import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.util.CancelFlag;
+import org.jspecify.annotations.Nullable;
 
 /** The pipeline from text to a {@link PlannedStatement}. Thread-safe; a plan takes at most thirty seconds, the first one sixty. */
 public final class SqlPlanner {
@@ -99,7 +114,7 @@ public final class SqlPlanner {
                     new StatementFragments.Text(sql, declared, Dialect.exact(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
-                    .with(fragments, statement.locks, statement.usesPaths, statement.cheap);
+                    .with(fragments, statement.locks, statement.usesPaths, statement.cheap, statement.changes);
             warm = true;
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
@@ -162,7 +177,13 @@ public final class SqlPlanner {
         private final PlanningMemory memory;
 
         private final StatementRelations relations;
-        private final SqlGrammar grammar;
+        private final WithQueries withQueries = new WithQueries();
+        private SqlGrammar grammar;
+        /** The types that the parts planned so far have given to the parameters. */
+        private List<Column.Type> parameters = List.of();
+        /** The slots of the parts planned so far. */
+        private OuterSlots slots = OuterSlots.NONE;
+        private List<ChangePart> changes = List.of();
         private boolean locks;
         private boolean usesPaths;
         private boolean cheap = true;
@@ -171,7 +192,7 @@ public final class SqlPlanner {
                 PlanningMemory memory) {
             this.memory = memory;
             this.relations = relations;
-            this.grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values());
+            this.grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values(), List.of());
             this.declared = declared;
             this.sql = sql;
             this.deadline = new Deadline(cancelled);
@@ -193,36 +214,94 @@ public final class SqlPlanner {
                             : plan(parsed);
                 }
                 case SessionCommand _,UserStatement _,IndexStatement _,RelationStatement _ ->
-                    throw new IllegalArgumentException(
-                            "a statement that manages the session, users, indexes, tables or views has no query plan");
+                    throw SqlState.SYNTAX_ERROR.failure(
+                            "a statement that manages the session, users, indexes, tables or views is not allowed here");
             };
         }
 
         private PlannedStatement plan(ParsedStatement.Planned parsed) {
-            SqlNode tree = parsed.tree();
-            SqlSelect returning = parsed.returning();
-            int parameterCount = parsed.parameters().length();
+            List<Part> withItems = changesInWith(parsed);
+            Part main = part(parsed, null);
+            ChangePart runnable = main.runnable;
+            if (runnable.change() != null || !withItems.isEmpty()) {
+                changes = inRunningOrder(withItems, main).stream().map(Part::runnable).toList();
+            }
+            return new PlannedStatement(sql, main.columns, parameters, runnable.query(), slots, runnable.change(),
+                    main.rows.brief && runnable.returning() == null && withItems.isEmpty());
+        }
+
+        /**
+         * A planned query or change.
+         *
+         * @param name null for the main statement
+         * @param columns those of a query, or of RETURNING
+         */
+        private record Part(@Nullable String name, ChangePart runnable, Converted rows, List<Column> columns) {}
+
+        /** Plans the changes in a WITH clause, and replaces each with a query of its result. */
+        private List<Part> changesInWith(ParsedStatement.Planned parsed) {
+            List<Part> parts = new ArrayList<>();
+            for (ChangeInWith item : parsed.changesInWith()) {
+                withQueries.spanSeveralQueries();
+                Part part = part(item.statement(), item.name());
+                parts.add(part);
+                if (part.runnable.result() == null) {
+                    item.markAsReturningNothing();
+                } else {
+                    item.readFrom(part.runnable.result().table(), part.columns.stream().map(Column::label).toList());
+                    grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values(),
+                            parts.stream().map(each -> each.runnable.result()).filter(Objects::nonNull).toList());
+                }
+            }
+            return parts;
+        }
+
+        private Part part(ParsedStatement.Planned parsed, @Nullable String name) {
             ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations);
-            Converted converted = planned(rewritten);
-            Operator operator = converted.plan.operator();
+            Converted rows = planned(rewritten);
+            Operator query = rows.plan.operator();
             Change change = rewritten.change();
             if (change == null) {
-                List<Column> columns = columns(converted, tree);
-                return new PlannedStatement(sql, columns, converted.parameters,
-                        ResultColumns.conform(operator, columns, converted.type), converted.lowering.slots(), null,
-                        null, converted.brief);
+                List<Column> columns = columns(rows, parsed.tree());
+                return new Part(name, new ChangePart(null, ResultColumns.conform(query, columns, rows.type), null, true,
+                        null), rows, columns);
             }
-            if (returning == null) {
-                return new PlannedStatement(sql, List.of(), converted.parameters, operator, converted.lowering.slots(),
-                        change, null, converted.brief);
+            if (!Changes.isTransactional(change) && (name != null || !parsed.changesInWith().isEmpty())) {
+                throw SqlState.NOT_SUPPORTED.failure("changes to table " + change.tableName()
+                        + " take effect immediately and cannot be combined with a change in WITH; use a statement of their own");
             }
-            Converted row = convert(ReturningClause.query(parsed, parameterCount, relations),
-                    declared.subList(0, Math.min(declared.size(), parameterCount)), converted.parameters);
-            List<Column.Type> parameters = row.parameters.subList(0, parameterCount);
-            List<Column> columns = columns(row, returning);
-            return new PlannedStatement(sql, columns, List.copyOf(parameters), operator, converted.lowering.slots(),
-                    change, ResultColumns.conform(row.plan.operator(), columns, row.type),
-                    false);
+            if (parsed.returning() == null) {
+                return new Part(name, new ChangePart(change, query, null, name == null, null), rows, List.of());
+            }
+            int count = parsed.parameters().length();
+            Converted row = convert(ReturningClause.query(parsed, count, relations),
+                    declared.subList(0, Math.min(declared.size(), count)));
+            parameters = IntStream.range(0, count)
+                    .mapToObj(i -> i < parameters.size() ? parameters.get(i) : Column.Type.NULL).toList();
+            List<Column> columns = columns(row, parsed.returning());
+            return new Part(name, name == null
+                    ? new ChangePart(change, query, ResultColumns.conform(row.plan.operator(), columns, row.type), true,
+                            null)
+                    : new ChangePart(change, query, row.plan.operator(), false,
+                            TempTable.Relation.returned(name.toLowerCase(Locale.ROOT),
+                                    RelOptUtil.getFieldTypeList(row.type))),
+                    rows, columns);
+        }
+
+        /** As in PostgreSQL, a change runs before its first reader. The others run after the main statement, the last one first. */
+        private static List<Part> inRunningOrder(List<Part> withItems, Part main) {
+            List<Part> order = new ArrayList<>();
+            addWithInputs(main, withItems, order);
+            withItems.reversed().forEach(item -> addWithInputs(item, withItems, order));
+            return order;
+        }
+
+        private static void addWithInputs(Part part, List<Part> withItems, List<Part> order) {
+            if (!order.contains(part)) {
+                withItems.stream().filter(item -> part.rows.inputs.contains(item.runnable.result()))
+                        .forEach(input -> addWithInputs(input, withItems, order));
+                order.add(part);
+            }
         }
 
         private static List<Column> columns(Converted converted, SqlNode tree) {
@@ -230,68 +309,70 @@ public final class SqlPlanner {
         }
 
         private PlannedStatement explain(ParsedStatement.Planned explained, ExplainOptions options) {
-            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(explained, relations);
-            Change change = rewritten.change();
-            if (options.analyze() && change != null) {
+            List<Part> withItems = changesInWith(explained);
+            Part main = options.analyze() ? PlanNode.measured(() -> part(explained, null)) : part(explained, null);
+            if (options.analyze() && (main.runnable.change() != null || !withItems.isEmpty())) {
                 throw SqlState.NOT_SUPPORTED.failure(
                         "EXPLAIN ANALYZE supports only queries; use plain EXPLAIN, or run EXPLAIN ANALYZE on"
                                 + " a SELECT with the same WHERE clause");
             }
-            Converted converted = options.analyze() ? PlanNode.measured(() -> planned(rewritten)) : planned(rewritten);
             locks &= options.analyze();
-            String first = change == null
-                    ? null
-                    : "Change " + change.verb().name().toLowerCase(java.util.Locale.ROOT) + " "
-                            + change.tableName()
-                            + (change.given().isEmpty() ? "" : " (" + String.join(", ", change.given()) + ")");
             Operator lines = execution -> {
                 if (options.analyze()) {
-                    MeasuredOperator.run(converted.plan.operator(), execution);
+                    MeasuredOperator.run(main.rows.plan.operator(), execution);
                 }
-                ShownPlan plan = converted.plan.explain(execution);
-                List<String> text = (first == null ? plan : ShownPlan.heading(first, plan))
-                        .rows(converted.lowering.explainSubPlans(execution), options);
+                List<ShownPlan> others = new ArrayList<>(main.rows.lowering.explainSubPlans(execution));
+                for (Part item : withItems) {
+                    others.add(ShownPlan.heading("CTE " + item.name, shown(item, execution)));
+                    others.addAll(item.rows.lowering.explainSubPlans(execution));
+                }
+                List<String> text = shown(main, execution).rows(others, options);
                 return Cursor.of(text.stream().map(line -> new Object[]{line}).toList());
             };
             Column column = new Column("plan", "", Column.Type.VARCHAR, 0, 0, false, "");
-            return new PlannedStatement(sql, List.of(column), converted.parameters, lines, converted.lowering.slots(),
-                    null, null, false);
+            return new PlannedStatement(sql, List.of(column), parameters, lines, slots, null, false);
         }
 
+        private static ShownPlan shown(Part part, Execution execution) {
+            ShownPlan plan = part.rows.plan.explain(execution);
+            Change change = part.runnable.change();
+            return change == null
+                    ? plan
+                    : ShownPlan.heading("Change " + change.verb().name().toLowerCase(Locale.ROOT) + " "
+                            + change.tableName() + (change.given().isEmpty()
+                                    ? ""
+                                    : " (" + String.join(", ", new LinkedHashSet<>(change.given())) + ")"),
+                            plan);
+        }
+
+        /** @param inputs the tables of the changes in WITH that it reads */
         private record Converted(PlanNode plan, Lowering lowering, RelDataType type, List<List<String>> origins,
-                List<Column.Type> parameters, boolean brief) {}
+                boolean brief, Set<TempTable.Relation> inputs) {}
 
         private Converted planned(ChangeRewriter.Rewritten rewritten) {
             GivenRows rows = rewritten.rows();
             if (rows == null) {
-                return convert(rewritten);
+                return convert(rewritten, declared);
             }
             Converted shared = rewritten.query() == null
-                    ? new Converted(null, new Lowering(grammar.types(), rel -> rel, plain), null, List.of(), List.of(),
-                            false)
-                    : convert(rewritten);
-            List<Column.Type> parameters = GivenValues.parameters(rows, shared.parameters, declared, grammar.types());
+                    ? new Converted(null, new Lowering(grammar.types(), rel -> rel, plain), null, List.of(), false,
+                            new HashSet<>())
+                    : convert(rewritten, declared);
+            parameters = GivenValues.parameters(rows, parameters, declared, grammar.types());
             return new Converted(GivenValues.plan(rows, shared.plan, parameters, grammar.types()), shared.lowering,
-                    null, List.of(),
-                    parameters, false);
+                    null, List.of(), false, shared.inputs);
         }
 
-        private Converted convert(ChangeRewriter.Rewritten rewritten) {
-            return convert(rewritten, declared, List.of());
-        }
-
-        /** @param fixed the types that another part of the statement has given to parameters */
-        private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given,
-                List<Column.Type> fixed) {
+        private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given) {
             deadline.check();
             ParameterValidator validator = grammar.validator(given, deadline::check);
-            validator.parameters().fix(fixed);
+            validator.parameters().fix(parameters);
             relations.findVersionParameters(rewritten.query());
             SqlNode validated = validator.validate(rewritten.query());
             if (!validated.isA(SqlKind.QUERY)) {
                 throw SqlState.NOT_SUPPORTED.failure(validated.getKind().sql + " is not supported");
             }
-            List<Column.Type> parameters = validator.parameters().list();
+            parameters = validator.parameters().list();
             RelDataType type = validator.getValidatedNodeType(validated);
             List<List<String>> origins = validator.getFieldOrigins(validated);
             deadline.check();
@@ -300,7 +381,7 @@ public final class SqlPlanner {
                     new TimedConverter.Expressions(grammar.types(), deadline::check));
             cluster.setMetadataQuerySupplier(MetadataHandlers::query);
             TimedConverter converter = new TimedConverter(validator, grammar.catalog(), cluster,
-                    (into, schema) -> new ConversionBuilder(into, schema, plain), deadline::check);
+                    (into, schema) -> new ConversionBuilder(into, schema, plain), withQueries, deadline::check);
             RelRoot converted = convert(validated, converter);
             locks |= converter.locksRows();
             if (converter.locksRows() || (rewritten.change() != null && rewritten.change().table() != null)) {
@@ -310,17 +391,20 @@ public final class SqlPlanner {
             MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().temporary() != null
                     ? MountScope.apply(converted.rel, null, null, grammar.catalog())
                     : MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(), grammar.catalog());
-            RelRoot root = converted.withRel(converter.withQueries.share(scoped.rel(), plain));
+            RelRoot root = converted.withRel(withQueries.share(scoped.rel(), plain));
             deadline.check();
             Optimiser optimiser = new Optimiser(cluster, this::run, plain);
             Lowering lowering = new Lowering(grammar.types(), optimiser::optimise, plain);
+            lowering.startAfter(slots);
             RelNode lifted = new SubPlans(lowering, cluster.getRexBuilder()).lift(root.rel);
             RelNode optimised = optimiser.optimise(
                     root.withRel(lifted).project().accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
             PlanNode plan = lowering.lower(optimised).guardedBy(ExprCompiler.plain().compileAll(scoped.guards()));
             deadline.check();
-            return new Converted(plan, lowering, type, origins, parameters,
-                    scoped.guards().isEmpty() && Briefness.of(optimised, plan));
+            slots = lowering.slots();
+            return new Converted(plan, lowering, type, origins,
+                    scoped.guards().isEmpty() && Briefness.of(optimised, plan),
+                    WithQueries.changesReadBy(converted.rel));
         }
 
         private static RelRoot convert(SqlNode validated, TimedConverter converter) {

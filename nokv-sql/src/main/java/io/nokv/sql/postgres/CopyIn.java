@@ -42,7 +42,8 @@ final class CopyIn implements CopyReceiver {
     static String insert(CopyStatement statement, SqlCatalog catalog) {
         List<String> columns = columns(statement, catalog);
         return "INSERT INTO " + statement.source() + " ("
-                + columns.stream().map(CopyStatement::quoted).collect(Collectors.joining(", ")) + ") VALUES ("
+                + columns.stream().map(CopyStatement::quoted).collect(Collectors.joining(", "))
+                + ") OVERRIDING SYSTEM VALUE VALUES ("
                 + columns.stream().map(_ -> "?").collect(Collectors.joining(", ")) + ")";
     }
 

@@ -7,6 +7,7 @@ import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.ParsedStatement;
@@ -17,7 +18,6 @@ import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +44,8 @@ public final class StatementRelations implements RelationResolver {
     private static final int MAX_NESTED_VIEWS = 32;
     private static final int MAX_EXPANDED_VIEWS = 1_000;
 
-    private static final Set<String> SESSION_EFFECTS = Set.of("set_config", "setseed", "pg_cancel_backend",
+    private static final Set<String> SESSION_EFFECTS = Set.of("set_config", "setseed", "nextval", "setval",
+            "pg_cancel_backend",
             "pg_terminate_backend");
 
     private final TempDefinitions temporary;
@@ -58,14 +59,14 @@ public final class StatementRelations implements RelationResolver {
     /**
      * The names in force at one point of a query.
      *
-     * @param common the items of the enclosing WITH clauses
+     * @param common the items of the enclosing WITH clauses, by lower-case name
      * @param inStoredView whether temporary relations are out of sight
      * @param depth the number of enclosing views
      */
-    private record Scope(Set<String> common, boolean inStoredView, int depth) {
+    private record Scope(Map<String, SqlWithItem> common, boolean inStoredView, int depth) {
         Scope with(SqlWithItem item) {
-            Set<String> more = new HashSet<>(common);
-            more.add(lower(item.name.getSimple()));
+            Map<String, SqlWithItem> more = new HashMap<>(common);
+            more.put(lower(item.name.getSimple()), item);
             return new Scope(more, inStoredView, depth);
         }
     }
@@ -136,7 +137,7 @@ public final class StatementRelations implements RelationResolver {
     @Override
     public SqlNode resolve(SqlNode query) {
         expanded = 0;
-        visit(query, new Scope(Set.of(), false, 0));
+        visit(query, new Scope(Map.of(), false, 0));
         return query;
     }
 
@@ -241,19 +242,24 @@ public final class StatementRelations implements RelationResolver {
 
     private SqlNode table(SqlIdentifier written, Scope scope) {
         RelationStatement.Name name = name(written);
-        if (written.isSimple() && scope.common.contains(name.name())) {
+        SqlWithItem item = written.isSimple() ? scope.common.get(name.name()) : null;
+        if (item != null) {
+            if (ChangeInWith.returnsNothing(item)) {
+                throw SqlState.NOT_SUPPORTED
+                        .failure("WITH query \"" + name.name() + "\" does not have a RETURNING clause");
+            }
             return written;
         }
         if (name.mayBeTemporary() && !scope.inStoredView && temporary.has(name.name())) {
             usesTemporary = true;
             ViewDefinition view = temporary.views().get(name.name());
             return view != null
-                    ? expand(view, new Scope(Set.of(), false, scope.depth + 1), written.getParserPosition())
+                    ? expand(view, new Scope(Map.of(), false, scope.depth + 1), written.getParserPosition())
                     : new SqlIdentifier(List.of(TempTable.SCHEMA, name.name()), written.getParserPosition());
         }
         ViewDefinition view = storedView(name);
         if (view != null) {
-            return expand(view, new Scope(Set.of(), true, scope.depth + 1), written.getParserPosition());
+            return expand(view, new Scope(Map.of(), true, scope.depth + 1), written.getParserPosition());
         }
         // A WITH around a view must not capture the tables inside it.
         return scope.depth > 0 && written.isSimple()

@@ -48,9 +48,10 @@ public record Statement(String sql, String verb, @Nullable SessionCommand comman
         return prepared != null && prepared.kind() == PreparedSql.Kind.CHANGE;
     }
 
-    /** Returns whether it is an INSERT, UPDATE or DELETE, or the EXECUTE of one. */
+    /** Returns whether it is a change, or the EXECUTE of one. */
     public boolean isRowChange() {
-        return verb.equals("INSERT") || verb.equals("UPDATE") || verb.equals("DELETE");
+        return verb.equals("INSERT") || verb.equals("UPDATE") || verb.equals("DELETE") || verb.equals("MERGE")
+                || changes();
     }
 
     /** Returns whether it may run in a failed transaction. */

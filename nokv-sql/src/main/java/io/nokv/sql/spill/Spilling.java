@@ -7,8 +7,8 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadRequest;
-import io.nokv.sql.exec.SessionRandom;
 import io.nokv.sql.exec.StreamingOperator;
+import io.nokv.sql.exec.Workspace;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,8 @@ public final class Spilling implements StreamingOperator {
             started = true;
             long used = x.budget().used();
             long effects = x.effects();
-            SessionRandom random = x.terms().workspace().random();
-            SessionRandom.State position = random.state();
+            Workspace session = x.terms().workspace();
+            Workspace.Position position = session.position();
             try {
                 return cursor.next();
             } catch (SqlFailure e) {
@@ -71,7 +71,7 @@ public final class Spilling implements StreamingOperator {
             cursor.close();
             x.budget().release(x.budget().used() - used);
             x.budget().shrink();
-            random.restore(position);
+            session.restore(position);
             spilled.set(true);
             cursor = external.open(x);
             return cursor.next();

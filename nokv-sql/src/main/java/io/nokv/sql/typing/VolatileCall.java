@@ -5,6 +5,7 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.SelfCompiled;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * that CASE, BETWEEN and other forms make of one call share its operator, and have one value for each row.
  */
 public final class VolatileCall extends SqlFunction implements SelfCompiled {
-    private static final Set<String> FUNCTIONS = Set.of("RANDOM", "SETSEED", "SET_CONFIG", "PG_SLEEP",
+    private static final Set<String> FUNCTIONS = Set.of("RANDOM", "SETSEED", "NEXTVAL", "CURRVAL", "SETVAL",
+            "SET_CONFIG", "PG_SLEEP",
             "PG_CANCEL_BACKEND",
             "PG_TERMINATE_BACKEND");
 
@@ -32,6 +34,11 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
         super(function.getName() + "#" + number, SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM);
         this.function = function;
+    }
+
+    /** Returns whether the text of an expression may contain a volatile call. */
+    public static boolean mayBeIn(String expression) {
+        return FUNCTIONS.stream().anyMatch(expression.toUpperCase(Locale.ROOT)::contains);
     }
 
     /** The volatile calls of one statement. */

@@ -153,6 +153,13 @@ public final class UsageChanges {
         undo.add(new Undo(scope, changes.put(scope, change)));
     }
 
+    /** Returns a copy of the changes so far, without marks. */
+    public UsageChanges copy() {
+        UsageChanges copy = new UsageChanges();
+        copy.changes.putAll(changes);
+        return copy;
+    }
+
     /** Invalidates all marks. */
     public void releaseMarks() {
         undo.clear();

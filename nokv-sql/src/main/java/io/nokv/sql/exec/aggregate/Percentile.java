@@ -1,38 +1,42 @@
 package io.nokv.sql.exec.aggregate;
 
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Interval;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** PERCENTILE_CONT and PERCENTILE_DISC of a fraction and the values of all rows. */
+/** PERCENTILE_CONT and PERCENTILE_DISC of a fraction, or an array of fractions, and the values of all rows. */
 public final class Percentile implements Accumulator {
     private final boolean continuous;
     private final Comparator<Object> order;
     private final List<Object> values = new ArrayList<>();
-    private double fraction;
+    private final DataType type;
+    private Object fractions = 0;
 
-    private Percentile(boolean continuous, boolean descending) {
+    private Percentile(boolean continuous, boolean descending, DataType type) {
+        this.type = type;
         this.continuous = continuous;
         this.order = descending ? (a, b) -> Values.compare(b, a) : Values::compare;
     }
 
-    /** @param continuous whether there are results between two values */
-    public static Supplier<Accumulator> of(boolean continuous, boolean descending) {
-        return () -> new Percentile(continuous, descending);
+    /**
+     * @param continuous whether there are results between two values
+     * @param type the type of the result for one fraction
+     */
+    public static Supplier<Accumulator> of(boolean continuous, boolean descending, DataType type) {
+        return () -> new Percentile(continuous, descending, type);
     }
 
     @Override
     public void add(Object[] arguments, MemoryBudget budget) {
-        fraction = ((Number) arguments[0]).doubleValue();
-        if (!(fraction >= 0 && fraction <= 1)) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure("percentile value " + arguments[0] + " is not between 0 and 1");
-        }
+        fractions = arguments[0];
         budget.charge(Values.weight(arguments[1]) + 8);
         values.add(arguments[1]);
     }
@@ -43,6 +47,14 @@ public final class Percentile implements Accumulator {
             return null;
         }
         values.sort(order);
+        return fractions instanceof ArrayValue array ? array.map(type, this::valueAt) : valueAt(fractions);
+    }
+
+    private Object valueAt(Object given) {
+        double fraction = ((Number) given).doubleValue();
+        if (!(fraction >= 0 && fraction <= 1)) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure("percentile value " + given + " is not between 0 and 1");
+        }
         if (!continuous) {
             return values.get((int) Math.max(0, Math.ceil(fraction * values.size()) - 1));
         }

@@ -41,10 +41,20 @@ public final class TempScan implements StreamingOperator {
         return x.stateOf(TempTable.Form.CURRENT, ArrayList::new);
     }
 
+    /** Sets the rows that a table of the form {@link TempTable.Form#RETURNED} has in an execution. */
+    public static void provide(Execution x, TempTable.Relation table, Operator rows) {
+        x.stateOf(table, () -> rows);
+    }
+
     @Override
     public Cursor open(Execution x, ReadRequest request) {
         if (relation.form() == TempTable.Form.CURRENT) {
             return Cursor.of(current(x));
+        }
+        if (relation.form() == TempTable.Form.RETURNED) {
+            return x.<Operator>stateOf(relation, () -> {
+                throw new IllegalStateException("a change in WITH has not run before its reader");
+            }).open(x);
         }
         TempRows rows = x.terms().workspace().temporary().rows(relation.table().name());
         if (key != null) {

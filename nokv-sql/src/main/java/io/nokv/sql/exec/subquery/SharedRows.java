@@ -3,7 +3,7 @@ package io.nokv.sql.exec.subquery;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.SessionRandom;
+import io.nokv.sql.exec.Workspace;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +76,8 @@ public final class SharedRows {
 
         private Object @Nullable [] produce(Operator query) {
             long used = x.budget().used();
-            SessionRandom random = x.terms().workspace().random();
-            SessionRandom.State position = random.state();
+            Workspace session = x.terms().workspace();
+            Workspace.Position position = session.position();
             try {
                 source = source == null ? query.open(x) : source;
                 Object[] row = source.next();
@@ -86,7 +86,7 @@ public final class SharedRows {
                 x.budget().release(added);
                 x.budget().remember(added);
                 heldBytes += added;
-                random.keepDrawnSince(position);
+                session.keepDrawnSince(position);
                 if (row == null) {
                     ended = true;
                     closeSource();

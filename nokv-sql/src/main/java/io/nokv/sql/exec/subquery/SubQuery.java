@@ -7,7 +7,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowKey;
 import io.nokv.sql.exec.RowOrder;
-import io.nokv.sql.exec.SessionRandom;
+import io.nokv.sql.exec.Workspace;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import java.util.List;
@@ -71,10 +71,10 @@ public final class SubQuery implements Expr {
             answer = memo.grouped(groups, collector, x);
         }
         if (answer == null) {
-            SessionRandom random = x.terms().workspace().random();
-            SessionRandom.State position = random.state();
+            Workspace session = x.terms().workspace();
+            Workspace.Position position = session.position();
             answer = onDisk == null ? runAndCache(memo, key, x) : runOrSpill(onDisk, memo, key, x);
-            random.keepDrawnSince(position);
+            session.keepDrawnSince(position);
         }
         return answer.of(left);
     }
@@ -88,8 +88,8 @@ public final class SubQuery implements Expr {
     /** Runs the subquery in memory. If memory runs out and the subquery has had no side effects, runs it again on disk. */
     private SubQueryAnswer runOrSpill(SortedPlan sorted, SubQueryMemo memo, RowKey key, Execution x) {
         long effects = x.effects();
-        SessionRandom random = x.terms().workspace().random();
-        SessionRandom.State position = random.state();
+        Workspace session = x.terms().workspace();
+        Workspace.Position position = session.position();
         try {
             return runAndCache(memo, key, x);
         } catch (SqlFailure e) {
@@ -98,7 +98,7 @@ public final class SubQuery implements Expr {
             }
         }
         x.budget().shrink();
-        random.restore(position);
+        session.restore(position);
         return memo.spill(sorted, x);
     }
 

@@ -1,39 +1,54 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeClauses;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ParsedStatement;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDelete;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlInsert;
+import org.apache.calcite.sql.SqlMerge;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUpdate;
 import org.apache.calcite.sql.SqlWith;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
 
-/** The parser for INSERT, UPDATE, DELETE and their RETURNING. */
+/** The parser for INSERT, UPDATE, DELETE, MERGE and their RETURNING. */
 final class ChangeParser {
+    private static final Set<String> VERBS = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
+    private static final int MAX_WHENS = 64;
+
     private final TokenStream in;
     private final QueryParser queries;
     private ChangeClauses clauses = ChangeClauses.NONE;
+    private ChangeClauses.@Nullable Overriding overriding;
 
     ChangeParser(TokenStream in, QueryParser queries) {
         this.in = in;
         this.queries = queries;
     }
 
+    /** Returns whether a token is the first keyword of a change. */
+    static boolean startsChange(TokenStream in, int ahead) {
+        return VERBS.contains(in.peek(ahead).key());
+    }
+
     /** Reads a change from its first keyword, after the items of an optional WITH. */
     ParsedStatement.Planned change(@Nullable SqlNodeList withItems, @Nullable ExplainOptions explain) {
-        in.beginChange();
+        in.setInChange(true);
         SqlParserPos start = in.position();
         SqlNode change = switch (in.next().key()) {
             case "INSERT" -> insert(start);
             case "UPDATE" -> update(start);
+            case "MERGE" -> merge(start);
             default -> delete(start);
         };
         SqlParserPos position = in.position();
@@ -42,8 +57,9 @@ final class ChangeParser {
             in.acceptUnlisted("ALL");
             returning = Calls.select(position, queries.selects().items(), null);
         }
+        in.setInChange(false);
         return new ParsedStatement.Planned(withItems == null ? change : new SqlWith(start, withItems, change),
-                returning, explain, in.parameters(), clauses);
+                returning, explain, in.parameters(), clauses, List.of());
     }
 
     private SqlNode insert(SqlParserPos start) {
@@ -56,19 +72,25 @@ final class ChangeParser {
         if (in.is("(") && !in.is(1, "(") && !queries.startsQuery(1)) {
             columns = columns();
         }
-        // There are no identity columns to override.
+        overriding();
+        SqlParserPos at = in.position();
+        // The columns after the first get their defaults because they are omitted.
+        SqlNode source = columns == null && in.acceptUnlisted("DEFAULT", "VALUES")
+                ? SqlStdOperatorTable.VALUES.createCall(at,
+                        SqlStdOperatorTable.ROW.createCall(at, SqlStdOperatorTable.DEFAULT.createCall(at)))
+                : queries.query(true);
+        clauses = new ChangeClauses(null, in.accept("ON", "CONFLICT") ? onConflict() : null, List.of(), overriding);
+        return new SqlInsert(in.span(start), new SqlNodeList(start), table, source, columns);
+    }
+
+    private void overriding() {
         if (in.acceptUnlisted("OVERRIDING")) {
-            if (!in.accept("SYSTEM")) {
+            overriding = in.accept("SYSTEM") ? ChangeClauses.Overriding.SYSTEM : ChangeClauses.Overriding.USER;
+            if (overriding == ChangeClauses.Overriding.USER) {
                 in.expect("USER");
             }
             in.expect("VALUE");
         }
-        in.reject("DEFAULT", "VALUES");
-        SqlNode source = queries.query(true);
-        if (in.accept("ON", "CONFLICT")) {
-            clauses = new ChangeClauses(null, onConflict());
-        }
-        return new SqlInsert(in.span(start), new SqlNodeList(start), table, source, columns);
     }
 
     private ChangeClauses.OnConflict onConflict() {
@@ -127,7 +149,7 @@ final class ChangeParser {
             assignment(columns, values);
         } while (in.accept(","));
         if (in.accept("FROM")) {
-            clauses = new ChangeClauses(queries.selects().from().tables(), null);
+            clauses = new ChangeClauses(queries.selects().from().tables(), null, List.of(), null);
         }
         SqlNode where = where();
         return new SqlUpdate(in.span(start), table, columns, values, where, null, alias);
@@ -158,10 +180,82 @@ final class ChangeParser {
         SqlIdentifier table = queries.selects().from().table();
         SqlIdentifier alias = alias();
         if (in.accept("USING")) {
-            clauses = new ChangeClauses(queries.selects().from().tables(), null);
+            clauses = new ChangeClauses(queries.selects().from().tables(), null, List.of(), null);
         }
         SqlNode where = where();
         return new SqlDelete(in.span(start), table, where, null, alias);
+    }
+
+    private SqlNode merge(SqlParserPos start) {
+        in.expect("INTO");
+        SqlIdentifier table = queries.selects().from().table();
+        SqlIdentifier alias = alias();
+        in.expect("USING");
+        SqlNode source = queries.selects().from().joinedTable();
+        in.expect("ON");
+        SqlNode condition = queries.expressions().condition();
+        List<ChangeClauses.When> whens = new ArrayList<>();
+        do {
+            SqlParserPos position = in.position();
+            ChangeClauses.When when = when();
+            if (whens.stream().anyMatch(each -> each.match() == when.match() && each.condition() == null)) {
+                throw in.invalid("unreachable WHEN clause specified after unconditional WHEN clause", position);
+            }
+            whens.add(when);
+            in.limit(whens.size(), MAX_WHENS, "WHEN clauses");
+        } while (in.is("WHEN"));
+        clauses = new ChangeClauses(source, null, whens, overriding);
+        return new SqlMerge(in.span(start), table, condition, source, null, null, null, alias);
+    }
+
+    private ChangeClauses.When when() {
+        in.expect("WHEN");
+        ChangeClauses.Match match = match();
+        SqlNode condition = in.accept("AND") ? queries.expressions().condition() : null;
+        in.expect("THEN");
+        SqlNodeList columns = new SqlNodeList(in.position());
+        SqlNodeList values = new SqlNodeList(in.position());
+        if (in.accept("DO", "NOTHING")) {
+            return new ChangeClauses.When(match, condition, null, columns, values);
+        }
+        if (match == ChangeClauses.Match.NOT_MATCHED_BY_TARGET) {
+            return insertion(condition);
+        }
+        if (in.accept("DELETE")) {
+            return new ChangeClauses.When(match, condition, Change.Verb.DELETE, columns, values);
+        }
+        in.expect("UPDATE", "SET");
+        do {
+            assignment(columns, values);
+        } while (in.accept(","));
+        return new ChangeClauses.When(match, condition, Change.Verb.UPDATE, columns, values);
+    }
+
+    private ChangeClauses.Match match() {
+        if (in.accept("MATCHED")) {
+            return ChangeClauses.Match.MATCHED;
+        }
+        in.expect("NOT", "MATCHED");
+        if (in.accept("BY", "SOURCE")) {
+            return ChangeClauses.Match.NOT_MATCHED_BY_SOURCE;
+        }
+        in.acceptUnlisted("BY", "TARGET");
+        return ChangeClauses.Match.NOT_MATCHED_BY_TARGET;
+    }
+
+    private ChangeClauses.When insertion(@Nullable SqlNode condition) {
+        in.expect("INSERT");
+        SqlNodeList values = new SqlNodeList(in.position());
+        SqlNodeList columns = new SqlNodeList(in.position());
+        if (!in.accept("DEFAULT", "VALUES")) {
+            columns = in.is("(") ? columns() : null;
+            overriding();
+            in.expect("VALUES", "(");
+            values.addAll(in.list(queries::valueOrDefault));
+            in.expect(")");
+        }
+        return new ChangeClauses.When(ChangeClauses.Match.NOT_MATCHED_BY_TARGET, condition, Change.Verb.INSERT, columns,
+                values);
     }
 
     private @Nullable SqlIdentifier alias() {

@@ -1,8 +1,8 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.OperatorTable;
 import java.util.ArrayList;
@@ -59,6 +59,12 @@ final class FromParser {
             tables = join(position, tables, JoinType.COMMA, joined(item(clause, false), clause), null);
         }
         return tables;
+    }
+
+    /** Reads one item of FROM with its joins. */
+    SqlNode joinedTable() {
+        Clause clause = new Clause();
+        return joined(item(clause, false), clause);
     }
 
     /** Reads the name of a table. Tables have no descendants, so ONLY and * have no effect. */

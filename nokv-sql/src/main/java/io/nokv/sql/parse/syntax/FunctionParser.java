@@ -4,6 +4,7 @@ import io.nokv.sql.function.WithinDistinct;
 import io.nokv.sql.parse.ColumnName;
 import io.nokv.sql.parse.OperatorTable;
 import io.nokv.sql.parse.TypeNames;
+import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,8 @@ final class FunctionParser {
     /** The aggregates whose result does not depend on the order of their input. */
     private static final Set<String> UNORDERED = Set.of("count", "sum", "avg", "min", "max", "bool_and", "bool_or",
             "every");
+
+    private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
 
     private final TokenStream in;
     private final ExpressionParser expressions;
@@ -68,7 +71,31 @@ final class FunctionParser {
                 name = new SqlIdentifier("pg_version", start);
             }
         }
-        return withClauses(arguments(name, start, SqlFunctionCategory.USER_DEFINED_FUNCTION));
+        return withClauses(adapted(arguments(name, start, SqlFunctionCategory.USER_DEFINED_FUNCTION)));
+    }
+
+    /** Replaces the arguments for which there is no type: a row that is counted, and a sequence that is cast to regclass. */
+    private SqlCall adapted(SqlCall call) {
+        if (call.operandCount() == 0 || !(call.operand(0) instanceof SqlCall argument)) {
+            return call;
+        }
+        SqlParserPos pos = call.getParserPosition();
+        String name = Trees.name(call);
+        if (name.equals("count") && call.operandCount() == 1 && argument.getKind() == SqlKind.ROW) {
+            // A row counts even if its fields are NULL.
+            SqlCall all = call.getOperator().createCall(pos, SqlLiteral.createExactNumeric("1", pos));
+            return isDistinct(call) ? (SqlCall) withinDistinct(all, argument.getOperandList(), pos) : all;
+        }
+        if (SEQUENCE_FUNCTIONS.contains(name) && argument.getKind() == SqlKind.CAST
+                && argument.operand(1).toString().toLowerCase(Locale.ROOT).contains("regclass")) {
+            call.setOperand(0, argument.operand(0));
+        }
+        return call;
+    }
+
+    private static boolean isDistinct(SqlCall call) {
+        return call.getFunctionQuantifier() != null
+                && call.getFunctionQuantifier().getValue() == SqlSelectKeyword.DISTINCT;
     }
 
     /** Reads the arguments of a function in parentheses, with DISTINCT and ORDER BY. */
@@ -160,8 +187,7 @@ final class FunctionParser {
         if (!(function instanceof SqlAggFunction aggregate) || call.operandCount() == 0) {
             throw in.unsupported("WITHIN DISTINCT with this function", pos);
         }
-        if (call.getFunctionQuantifier() != null
-                && call.getFunctionQuantifier().getValue() == SqlSelectKeyword.DISTINCT) {
+        if (isDistinct(call)) {
             // Each value counts only once already.
             return call;
         }

@@ -67,7 +67,7 @@ final class KeywordFunctions {
             case "timestampdiff" -> at -> withUnit(SqlStdOperatorTable.TIMESTAMP_DIFF, at);
             case "treat", "normalize", "try_cast", "safe_cast", "xmlconcat", "xmlelement", "xmlexists", "xmlforest",
                     "xmlparse", "xmlpi", "xmlroot", "xmlserialize", "json_exists", "json_query", "json_value",
-                    "json_serialize", "json_objectagg", "json_arrayagg", "merge_action" ->
+                    "json_serialize", "json_objectagg", "json_arrayagg" ->
                 throw in.unsupported(name.toUpperCase(Locale.ROOT), start);
             default -> null;
         };

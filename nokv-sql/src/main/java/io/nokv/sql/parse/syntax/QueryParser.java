@@ -1,8 +1,13 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.ChangeInWith;
+import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.MaterializedName;
+import io.nokv.sql.parse.ParsedStatement;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
@@ -15,17 +20,22 @@ import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
 
 /** The parser for queries: WITH, set operations, VALUES, and the clauses that sort and limit the result. */
 final class QueryParser {
     /** Each set operation or join in a row adds a level to the tree. */
     static final int MAX_IN_A_ROW = 400;
-    private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
 
     private final TokenStream in;
     private final ExpressionParser expressions;
     private final SelectParser selects;
     private final LimitParser limits;
+    private boolean acceptsInto;
+    private @Nullable Into into;
+
+    /** The INTO clause of a SELECT, with its place in the text. */
+    record Into(String table, int start, int end) {}
 
     QueryParser(TokenStream in) {
         this.in = in;
@@ -40,6 +50,27 @@ final class QueryParser {
 
     SelectParser selects() {
         return selects;
+    }
+
+    /** Lets the first SELECT of the statement have an INTO clause. */
+    QueryParser acceptingInto() {
+        acceptsInto = true;
+        return this;
+    }
+
+    /** Reads an INTO clause. */
+    void into() {
+        Token first = in.peek();
+        if (!acceptsInto || into != null || in.depth() > 0 || in.isInChange()) {
+            throw in.invalid("SELECT ... INTO is not allowed here", first.position());
+        }
+        String table = new RelationStatementParser(in).into();
+        into = new Into(table, first.start(), first.start() + in.textFrom(first).length());
+    }
+
+    @Nullable
+    Into intoClause() {
+        return into;
     }
 
     /** Returns whether a token is the first keyword of a query. */
@@ -87,12 +118,21 @@ final class QueryParser {
         if (!in.is("WITH")) {
             return continued(primary(defaults));
         }
-        return queryAfter(withItems());
+        return queryAfter(withItems(null));
+    }
+
+    /** Reads a query or a change that is a whole statement. Only its WITH clause can contain changes. */
+    ParsedStatement.Planned statement(@Nullable ExplainOptions explain) {
+        List<ChangeInWith> changes = new ArrayList<>();
+        SqlNodeList items = in.is("WITH") ? withItems(changes) : null;
+        return (ChangeParser.startsChange(in, 0)
+                ? new ChangeParser(in, this).change(items, explain)
+                : new ParsedStatement.Planned(items == null ? query() : queryAfter(items), explain, in.parameters()))
+                .with(changes);
     }
 
     /** Reads the query after the items of its WITH. */
-    SqlNode queryAfter(SqlNodeList items) {
-        in.reject("MERGE");
+    private SqlNode queryAfter(SqlNodeList items) {
         return with(items, continued(primary(false)));
     }
 
@@ -104,14 +144,18 @@ final class QueryParser {
                 : new SqlWith(items.getParserPosition(), items, body);
     }
 
-    SqlNodeList withItems() {
+    /** @param changes receives the items that are changes; null where none is allowed */
+    private SqlNodeList withItems(@Nullable List<ChangeInWith> changes) {
         SqlParserPos start = in.next().position();
         boolean recursive = in.isName(1) && in.accept("RECURSIVE");
-        List<SqlNode> items = in.list(() -> withItem(recursive));
-        return new SqlNodeList(items, in.span(start));
+        SqlNodeList items = new SqlNodeList(start);
+        do {
+            items.add(withItem(recursive, items, changes));
+        } while (in.accept(","));
+        return items;
     }
 
-    private SqlNode withItem(boolean recursive) {
+    private SqlNode withItem(boolean recursive, SqlNodeList items, @Nullable List<ChangeInWith> changes) {
         SqlIdentifier name = in.is("AS") ? in.label() : in.identifier();
         SqlNodeList columns = in.is("(") ? in.nameList() : null;
         in.expect("AS");
@@ -120,20 +164,38 @@ final class QueryParser {
         } else {
             in.acceptUnlisted("NOT", "MATERIALIZED");
         }
-        if (in.is("(") && CHANGES.contains(in.peek(1).key())) {
-            throw in.unsupported(in.peek(1).key() + " in WITH", in.peek(1).position());
+        SqlParserPos position = name.getParserPosition();
+        if (items.stream().anyMatch(hasName(name))) {
+            throw SqlState.DUPLICATE_ALIAS.failure(
+                    "WITH query name \"" + name + "\" specified more than once" + TokenStream.locate(position));
         }
-        SqlNode query = parenthesizedQuery();
+        in.expect("(");
+        SqlNodeList own = in.is("WITH") ? withItems(null) : null;
+        SqlNode query;
+        if (!ChangeParser.startsChange(in, 0)) {
+            query = own == null ? query() : queryAfter(own);
+        } else if (changes == null) {
+            throw SqlState.NOT_SUPPORTED.failure("WITH clause containing a data-modifying statement must be at the top"
+                    + " level of a statement, and not in a view" + TokenStream.locate(position));
+        } else {
+            changes.add(new ChangeInWith(items, items.size(), new ChangeParser(in, this).change(own, null)));
+            query = changes.getLast().change().tree();
+        }
+        in.expect(")");
         if (in.is("SEARCH") || in.is("CYCLE")) {
             throw in.unsupported(in.key() + " in WITH");
         }
-        SqlParserPos position = name.getParserPosition();
         return new SqlWithItem(position, name, columns, query, SqlLiteral.createBoolean(recursive, position));
+    }
+
+    private static Predicate<SqlNode> hasName(SqlIdentifier name) {
+        return item -> ((SqlWithItem) item).name.getSimple().equalsIgnoreCase(name.getSimple());
     }
 
     /** Reads the set operations, ORDER BY and limits that follow the first operand of a query. */
     SqlNode continued(SqlNode first) {
         int[] count = {0};
+        acceptsInto &= in.depth() > 0;
         SqlNode query = intersections(first, count);
         while (in.is("UNION") || in.is("EXCEPT") || in.is("MINUS")) {
             SqlParserPos position = in.position();

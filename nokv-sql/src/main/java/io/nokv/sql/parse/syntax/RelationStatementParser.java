@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
@@ -7,18 +8,25 @@ import io.nokv.sql.parse.TypeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
 
-/** The parser for statements about temporary tables and views. */
+/** The parser for statements about temporary tables, sequences and views. */
 final class RelationStatementParser {
     private static final int MAX_COLUMNS = 1_600;
     private static final Set<String> TEMPORARY = Keywords.words("TEMP TEMPORARY");
     private static final Set<String> MODIFIERS = Keywords.words("OR REPLACE GLOBAL LOCAL TEMP TEMPORARY");
     private static final Set<String> OTHER_CONSTRAINTS = Keywords
-            .words("CHECK REFERENCES GENERATED FOREIGN COLLATE DEFERRABLE");
+            .words("CHECK REFERENCES FOREIGN COLLATE DEFERRABLE");
+    private static final Map<String, String> SERIALS = Map.of("SMALLSERIAL", "smallint", "SERIAL2", "smallint",
+            "SERIAL",
+            "integer", "SERIAL4", "integer", "BIGSERIAL", "bigint", "SERIAL8", "bigint");
 
     private final TokenStream in;
     private final List<RelationStatement.IndexSpec> keys = new ArrayList<>();
@@ -28,53 +36,124 @@ final class RelationStatementParser {
         this.in = in;
     }
 
-    /** Returns whether TRUNCATE comes next, or CREATE or DROP of a table or a view. */
+    /** Returns whether TRUNCATE or ANALYZE comes next, or CREATE or DROP of a table, a sequence or a view. */
     boolean applies() {
         if (!in.is("CREATE") && !in.is("DROP")) {
-            return in.is("TRUNCATE");
+            return in.is("TRUNCATE") || in.is("ANALYZE") || in.is("ANALYSE");
         }
         int at = 1;
         while (in.is("CREATE") && at <= MODIFIERS.size() && MODIFIERS.contains(in.peek(at).key())) {
             at++;
         }
-        return in.is(at, "TABLE") || in.is(at, "VIEW");
+        return in.is(at, "TABLE") || in.is(at, "VIEW") || in.is(at, "SEQUENCE");
     }
 
     RelationStatement statement() {
         if (in.accept("TRUNCATE")) {
             in.accept("TABLE");
-            return new RelationStatement.Truncate(removed());
+            List<RelationStatement.Name> names = in.list(() -> name(in));
+            boolean restarts = !in.accept("CONTINUE", "IDENTITY") && in.accept("RESTART", "IDENTITY");
+            behavior();
+            return new RelationStatement.Truncate(names, restarts);
+        }
+        if (in.accept("ANALYZE") || in.accept("ANALYSE")) {
+            return analyze();
         }
         if (in.accept("DROP")) {
-            boolean views = in.next().key().equals("VIEW");
+            String kind = in.next().key();
             boolean ifExists = in.accept("IF", "EXISTS");
-            return views
-                    ? new RelationStatement.DropViews(removed(), ifExists)
-                    : new RelationStatement.DropTables(removed(), ifExists);
+            return switch (kind) {
+                case "VIEW" -> new RelationStatement.DropViews(removed(), ifExists);
+                case "SEQUENCE" -> new RelationStatement.DropSequences(removed(), ifExists);
+                default -> new RelationStatement.DropTables(removed(), ifExists);
+            };
         }
         SqlParserPos start = in.next().position();
         boolean orReplace = in.accept("OR", "REPLACE");
-        if (!in.acceptUnlisted("GLOBAL")) {
-            in.acceptUnlisted("LOCAL");
-        }
-        temporary = TEMPORARY.contains(in.key());
-        in.skip(temporary ? 1 : 0);
+        persistence();
         if (in.accept("VIEW")) {
             return view(orReplace);
         }
         if (orReplace) {
             throw in.error();
         }
+        if (in.accept("SEQUENCE")) {
+            boolean ifNotExists = in.accept("IF", "NOT", "EXISTS");
+            return new RelationStatement.CreateSequence(
+                    SequenceParser.options(in, temporaryName("CREATE SEQUENCE", "CREATE TEMP SEQUENCE", start),
+                            "bigint"),
+                    ifNotExists);
+        }
         in.expect("TABLE");
         return table(start);
     }
 
+    private void persistence() {
+        if (!in.acceptUnlisted("GLOBAL")) {
+            in.acceptUnlisted("LOCAL");
+        }
+        temporary = TEMPORARY.contains(in.key());
+        in.skip(temporary ? 1 : 0);
+    }
+
+    /** Reads the INTO clause of a SELECT, and returns the name of the new table. */
+    String into() {
+        SqlParserPos start = in.next().position();
+        persistence();
+        in.accept("TABLE");
+        return temporaryName("SELECT INTO", "SELECT ... INTO TEMP", start);
+    }
+
+    private String temporaryName(String statement, String remedy, SqlParserPos start) {
+        String name = newName();
+        if (!temporary) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure(statement + " is not supported; use " + remedy + TokenStream.locate(start));
+        }
+        return name;
+    }
+
+    private RelationStatement analyze() {
+        if (in.accept("(")) {
+            in.list(this::analyzeOption);
+            in.expect(")");
+        } else {
+            in.accept("VERBOSE");
+        }
+        return new RelationStatement.Analyze(in.isEnd() ? List.of() : in.list(() -> {
+            Token first = in.peek();
+            in.tableName();
+            String table = in.textFrom(first);
+            if (!in.accept("(")) {
+                return "SELECT 1 FROM " + table;
+            }
+            first = in.peek();
+            in.list(in::identifier);
+            String columns = in.textFrom(first);
+            in.expect(")");
+            return "SELECT " + columns + " FROM " + table;
+        }));
+    }
+
+    private Token analyzeOption() {
+        Token option = in.peek();
+        if (!in.accept("VERBOSE") && !in.accept("SKIP_LOCKED")) {
+            in.expect("BUFFER_USAGE_LIMIT");
+        }
+        in.skip(in.is(",") || in.is(")") ? 0 : 1);
+        return option;
+    }
+
     private List<RelationStatement.Name> removed() {
         List<RelationStatement.Name> names = in.list(() -> name(in));
+        behavior();
+        return names;
+    }
+
+    private void behavior() {
         if (!in.accept("RESTRICT")) {
             in.accept("CASCADE");
         }
-        return names;
     }
 
     static RelationStatement.Name name(TokenStream in) {
@@ -126,17 +205,16 @@ final class RelationStatementParser {
 
     private RelationStatement table(SqlParserPos start) {
         boolean ifNotExists = in.accept("IF", "NOT", "EXISTS");
-        String name = newName();
-        if (!temporary) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("CREATE TABLE is not supported; use CREATE TEMP TABLE" + TokenStream.locate(start));
-        }
+        String name = temporaryName("CREATE TABLE", "CREATE TEMP TABLE", start);
         if (!in.is("(") || in.is(2, ",") || in.is(2, ")")) {
             List<String> columns = in.is("(") ? columns() : List.of();
             TempTable.OnCommit onCommit = onCommit();
             in.expect("AS");
             Token first = in.peek();
-            new QueryParser(in).query();
+            SqlNode tree = new QueryParser(in).statement(null).tree();
+            if ((tree instanceof SqlWith with ? with.body : tree).isA(SqlKind.DML)) {
+                throw in.invalid("CREATE TABLE AS needs a query; put the change into a WITH clause", first.position());
+            }
             String query = in.paddedTextFrom(first);
             boolean withData = in.accept("WITH", "DATA") || !in.accept("WITH", "NO", "DATA");
             return new RelationStatement.CreateTableAs(name, ifNotExists, columns, onCommit, query, withData);
@@ -182,6 +260,56 @@ final class RelationStatementParser {
 
     private RelationStatement.ColumnSpec column() {
         String name = lower(in.identifier().getSimple());
+        String serial = SERIALS.get(in.key());
+        in.skip(serial == null ? 0 : 1);
+        String type = serial == null ? type(name) : serial;
+        SequenceDefinition sequence = serial == null ? null : SequenceParser.defaults(name, type);
+        boolean always = false;
+        boolean notNull = false;
+        String initial = null;
+        while (true) {
+            SqlParserPos position = in.position();
+            if ((in.is("DEFAULT") || in.is("GENERATED")) && (initial != null || sequence != null)) {
+                throw in.invalid("multiple default values specified for column \"" + name + "\"", position);
+            }
+            if (key(name)) {
+                continue;
+            }
+            if (in.accept("NOT", "NULL")) {
+                notNull = true;
+            } else if (in.accept("DEFAULT")) {
+                Token expression = in.peek();
+                new QueryParser(in).expressions().expression();
+                initial = in.textFrom(expression);
+            } else if (in.accept("GENERATED")) {
+                always = !in.accept("BY", "DEFAULT");
+                sequence = identity(name, type, always, position);
+            } else if (!in.accept("NULL")) {
+                return new RelationStatement.ColumnSpec(name, type, notNull || sequence != null, initial, sequence,
+                        always);
+            }
+        }
+    }
+
+    private SequenceDefinition identity(String column, String type, boolean always, SqlParserPos start) {
+        if (always) {
+            in.expect("ALWAYS");
+        }
+        in.expect("AS");
+        if (in.is("(")) {
+            throw in.unsupported("a generated column", start);
+        }
+        in.expect("IDENTITY");
+        if (!in.accept("(")) {
+            return SequenceParser.defaults(column, type);
+        }
+        SequenceDefinition sequence = SequenceParser.options(in, column, type);
+        in.expect(")");
+        return sequence;
+    }
+
+    /** Reads the type of a column, and returns its text. */
+    private String type(String name) {
         Token first = in.peek();
         TypeName type = new TypeParser(in).type();
         // Only a cast accepts these types.
@@ -192,25 +320,9 @@ final class RelationStatementParser {
             throw SqlState.INVALID_PARAMETER
                     .failure("the length or precision of column " + name + " must be at least 1");
         }
-        String text = type.name().equals("bpchar") && type.dimensions() == 0 && !type.modifiers().isEmpty()
+        return type.name().equals("bpchar") && type.dimensions() == 0 && !type.modifiers().isEmpty()
                 ? "varchar(" + type.modifiers().getFirst() + ")"
                 : in.textFrom(first);
-        boolean notNull = false;
-        String initial = null;
-        while (true) {
-            if (key(name)) {
-                continue;
-            }
-            if (in.accept("NOT", "NULL")) {
-                notNull = true;
-            } else if (in.accept("DEFAULT")) {
-                Token expression = in.peek();
-                new QueryParser(in).expressions().expression();
-                initial = in.textFrom(expression);
-            } else if (!in.accept("NULL")) {
-                return new RelationStatement.ColumnSpec(name, text, notNull, initial);
-            }
-        }
     }
 
     private List<String> columns() {

@@ -51,7 +51,7 @@ final class SelectParser {
         }
         SqlNodeList by = in.acceptUnlisted("BY") ? new SqlNodeList(in.list(queries::sortKey), in.span(start)) : null;
         if (in.is("INTO")) {
-            throw in.unsupported("SELECT INTO");
+            queries.into();
         }
         SqlNode tables = in.accept("FROM") ? from.tables() : null;
         SqlNode where = in.accept("WHERE") ? expressions.condition() : null;

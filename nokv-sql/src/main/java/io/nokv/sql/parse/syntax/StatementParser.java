@@ -2,19 +2,21 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
-import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlWith;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class StatementParser {
     public static final int MAX_BYTES = 1 << 20;
 
-    private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE", "TRUNCATE");
+    private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE", "TRUNCATE",
+            "ANALYZE", "ANALYSE");
+
+    private static final Pattern INTO = Pattern.compile("INTO", Pattern.CASE_INSENSITIVE | Pattern.LITERAL);
 
     private StatementParser() {}
 
@@ -71,15 +76,42 @@ public final class StatementParser {
                         : null;
     }
 
-    /** Parses a statement about users, indexes, tables or views. Returns null for any other statement, of which it reads only the first word. */
+    /** Parses a statement about users, indexes, tables or views. Returns null for any other statement, which it does not parse. */
     public static @Nullable ParsedStatement definition(@Nullable String sql) {
-        return sql != null && DEFINITIONS.contains(SqlLexer.firstWord(sql)) ? parse(sql) : null;
+        if (sql == null) {
+            return null;
+        }
+        String first = SqlLexer.firstWord(sql);
+        return DEFINITIONS.contains(first) || ((first.equals("SELECT") || first.equals("WITH")) && hasInto(sql))
+                ? parse(sql)
+                : null;
     }
 
-    /** Returns the first keyword of a statement in upper case. For a change after WITH, it returns the keyword of the change. */
+    /** Returns whether a text has the keyword INTO outside parentheses, other than in INSERT INTO or MERGE INTO. */
+    private static boolean hasInto(String sql) {
+        if (!INTO.matcher(sql).find()) {
+            return false;
+        }
+        SqlLexer lexer = new SqlLexer(sql);
+        int depth = 0;
+        for (String previous = ""; lexer.nextSignificant() != SqlLexer.Kind.END; previous = lexer.word()) {
+            depth += lexer.is('(') ? 1 : lexer.is(')') ? -1 : 0;
+            if (depth == 0 && lexer.word().equals("INTO") && !previous.equals("INSERT") && !previous.equals("MERGE")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the first keyword of a statement in upper case. For a statement that starts with WITH, it returns the keyword after the clause. */
     public static String verb(String change) {
-        return parse(change) instanceof ParsedStatement.Planned planned && planned.tree() instanceof SqlWith with
-                && with.body.isA(SqlKind.DML) ? with.body.getKind().name() : SqlLexer.firstWord(change);
+        String first = SqlLexer.firstWord(change);
+        if (!first.equals("WITH") || !(parse(change) instanceof ParsedStatement.Planned planned)) {
+            return first;
+        }
+        return planned.tree() instanceof SqlWith with && with.body.isA(SqlKind.DML)
+                ? with.body.getKind().name()
+                : "SELECT";
     }
 
     /** Parses an expression that was parsed before as part of a statement. */
@@ -112,25 +144,36 @@ public final class StatementParser {
                 if (in.is("EXECUTE") || in.is("DECLARE")) {
                     throw in.unsupported("EXPLAIN " + in.key());
                 }
-                yield planned(in, options, "a query, INSERT, UPDATE or DELETE");
+                yield planned(in, options, "a query, INSERT, UPDATE, DELETE or MERGE");
             }
             case "DESCRIBE", "DESC" -> describe(in);
+            case "SELECT", "WITH" -> queryOrTable(in);
             default -> planned(in, null, "a statement");
         };
     }
 
+    /** SELECT INTO becomes CREATE TABLE AS. Blanks replace the INTO clause, so that errors keep their positions. */
+    private static ParsedStatement queryOrTable(TokenStream in) {
+        Token first = in.peek();
+        QueryParser queries = new QueryParser(in).acceptingInto();
+        ParsedStatement statement = queries.statement(null);
+        QueryParser.Into into = queries.intoClause();
+        if (into == null) {
+            return statement;
+        }
+        StringBuilder query = new StringBuilder(in.paddedTextFrom(first));
+        int shift = query.length() - in.textFrom(first).length() - first.start();
+        for (int at = into.start() + shift; at < into.end() + shift; at++) {
+            query.setCharAt(at, query.charAt(at) == '\n' ? '\n' : ' ');
+        }
+        return new RelationStatement.CreateTableAs(into.table(), false, List.of(), TempTable.OnCommit.PRESERVE_ROWS,
+                query.toString(), true);
+    }
+
     private static ParsedStatement planned(TokenStream in, @Nullable ExplainOptions explain, String expected) {
-        QueryParser queries = new QueryParser(in);
         return switch (in.key()) {
-            case "INSERT", "UPDATE", "DELETE" -> new ChangeParser(in, queries).change(null, explain);
-            case "WITH" -> {
-                SqlNodeList items = queries.withItems();
-                yield in.is("INSERT") || in.is("UPDATE") || in.is("DELETE")
-                        ? new ChangeParser(in, queries).change(items, explain)
-                        : new ParsedStatement.Planned(queries.queryAfter(items), explain, in.parameters());
-            }
-            case "SELECT", "VALUES", "VALUE", "TABLE", "(" ->
-                new ParsedStatement.Planned(queries.query(), explain, in.parameters());
+            case "INSERT", "UPDATE", "DELETE", "MERGE", "WITH", "SELECT", "VALUES", "VALUE", "TABLE", "(" ->
+                new QueryParser(in).statement(explain);
             default -> throw in.error(expected);
         };
     }

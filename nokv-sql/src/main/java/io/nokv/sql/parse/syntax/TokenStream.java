@@ -116,9 +116,9 @@ final class TokenStream {
         return followsString;
     }
 
-    /** Reserves the word RETURNING for the rest of the statement. */
-    void beginChange() {
-        inChange = true;
+    /** Sets whether the tokens belong to a change, where the word RETURNING is reserved. */
+    void setInChange(boolean inside) {
+        inChange = inside;
     }
 
     boolean isInChange() {

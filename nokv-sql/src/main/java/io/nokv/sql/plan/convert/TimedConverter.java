@@ -76,19 +76,20 @@ public final class TimedConverter extends SqlToRelConverter {
     private final ParameterTypes parameters;
     private final LockedTables lockedTables;
     private final NestedLateralJoins nestedLaterals;
-    public final WithQueries withQueries = new WithQueries();
+    private final WithQueries withQueries;
     /** The lock for the item of FROM that is being converted, or null. */
     private LockedTables.Table lockOfItem;
     private int choices;
 
     /** @param deadline throws when the statement has had its time */
     public TimedConverter(ParameterValidator validator, CalciteCatalogReader catalog, RelOptCluster cluster,
-            RelBuilderFactory builders, Runnable deadline) {
+            RelBuilderFactory builders, WithQueries withQueries, Runnable deadline) {
         super((_, _, _, _) -> {
             throw SqlState.NOT_SUPPORTED.failure(
                     "the planner cannot expand a view in this position; use the view's query as a subquery instead");
         }, validator, catalog, cluster, TypedCall.CONVERTLETS, CONFIG.withRelBuilderFactory(builders));
         this.deadline = deadline;
+        this.withQueries = withQueries;
         this.parameters = validator.parameters();
         this.lockedTables = new LockedTables(validator);
         this.nestedLaterals = new NestedLateralJoins(validator, cluster);

@@ -1,7 +1,7 @@
 package io.nokv.sql.plan.convert;
 
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.parse.MaterializedName;
@@ -14,9 +14,11 @@ import io.nokv.sql.plan.rel.WithScope;
 import io.nokv.sql.plan.rel.WorkTables;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Correlate;
@@ -40,6 +42,27 @@ public final class WithQueries {
     /** For each query, the tables and values that its first use reads. */
     private final Map<WithQuery.Item, List<Object>> meanings = new HashMap<>();
     private int numbers;
+    private boolean hasSeveralQueries;
+
+    /** Declares that the statement is planned as several queries. A query that is planned later may use any WITH query again. */
+    public void spanSeveralQueries() {
+        hasSeveralQueries = true;
+    }
+
+    /** Returns the results of changes in WITH that a converted query reads. */
+    public static Set<TempTable.Relation> changesReadBy(RelNode query) {
+        Set<TempTable.Relation> read = new HashSet<>();
+        Volatility.walk(query, rel -> {
+            TempTable.Relation table = rel instanceof TableScan scan
+                    ? scan.getTable().unwrap(TempTable.Relation.class)
+                    : null;
+            if (table != null && table.form() == TempTable.Form.RETURNED) {
+                read.add(table);
+            }
+            return true;
+        }, _ -> {});
+        return read;
+    }
 
     /** Returns the node for one use of a WITH query, which is the converted query itself if every use may run it. */
     RelNode use(SqlWithItem written, RelNode query) {
@@ -108,7 +131,7 @@ public final class WithQueries {
             return new WithQuery(use.getInput(),
                     new WithQuery.Item(item.name(), numbers++, item.isCorrelated(), false));
         }
-        if (repeated || first != null) {
+        if (repeated || first != null || hasSeveralQueries) {
             item.markReread();
         }
         return use;

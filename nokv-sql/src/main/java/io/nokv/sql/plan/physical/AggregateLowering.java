@@ -10,10 +10,12 @@ import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
 import io.nokv.sql.exec.aggregate.Aggregate;
 import io.nokv.sql.exec.aggregate.ExactMoments;
 import io.nokv.sql.exec.aggregate.IntervalSum;
+import io.nokv.sql.exec.aggregate.ModeAccumulator;
 import io.nokv.sql.exec.aggregate.PartitionedAggregate;
 import io.nokv.sql.exec.aggregate.Percentile;
 import io.nokv.sql.exec.aggregate.WholeAverage;
 import io.nokv.sql.exec.region.RegionScan;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.function.WithinDistinct;
 import io.nokv.sql.spill.ExternalAggregate;
@@ -22,6 +24,7 @@ import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.calcite.plan.RelOptUtil;
@@ -254,7 +257,9 @@ public final class AggregateLowering {
             case BIT_XOR -> Accumulators.bits(2);
             default -> switch (name) {
                 case "PERCENTILE_CONT", "PERCENTILE_CONT DESC", "PERCENTILE_DISC", "PERCENTILE_DISC DESC" ->
-                    Percentile.of(name.startsWith("PERCENTILE_CONT"), name.endsWith("DESC"));
+                    Percentile.of(name.startsWith("PERCENTILE_CONT"), name.endsWith("DESC"), DataTypes.of(
+                            Objects.requireNonNullElse(DataTypes.of(type).id().element(), DataTypes.of(type).id())));
+                case "MODE", "MODE DESC" -> () -> new ModeAccumulator(name.endsWith("DESC"));
                 case "EVERY", "BOOL_AND" -> Accumulators.extreme(false);
                 case "SOME", "BOOL_OR" -> Accumulators.extreme(true);
                 default -> throw SqlState.NOT_SUPPORTED.failure("aggregate function " + name + " is not supported");

@@ -110,6 +110,12 @@ public final class Lowering implements SubPlan.Planner {
         return leaves;
     }
 
+    /** Continues the numbering of slots after those of the statement's other queries. */
+    public void startAfter(OuterSlots taken) {
+        slots = taken.count();
+        joinSlots = taken.ofSubQueries() ? 0 : slots;
+    }
+
     public OuterSlots slots() {
         return new OuterSlots(slots, slots > joinSlots);
     }

@@ -57,12 +57,8 @@ class StatementParserTest {
             CREATE USER MAPPING FOR a SERVER s => CREATE USER MAPPING
             ALTER INDEX i RENAME TO j => ALTER INDEX
             NOTIFY c => NOTIFY
-            EXPLAIN MERGE INTO t USING u ON true WHEN MATCHED THEN DELETE => MERGE
             PREPARE TRANSACTION 'a' => PREPARE TRANSACTION
-            INSERT INTO t DEFAULT VALUES => DEFAULT VALUES
             DELETE FROM t WHERE CURRENT OF c => WHERE CURRENT OF
-            WITH d AS (DELETE FROM t RETURNING a) SELECT 1 => DELETE in WITH
-            SELECT a INTO u FROM t => SELECT INTO
             SELECT * FROM ROWS FROM (f(), g()) => ROWS FROM
             SELECT * FROM f() AS x (a int) => a column definition list
             SELECT sum(a) OVER (ORDER BY a GROUPS 1 PRECEDING) FROM t => a GROUPS frame

@@ -24,6 +24,7 @@ final class WireClient implements AutoCloseable {
     private final DataInputStream in;
     private final ByteBuffer out = ByteBuffer.allocate(1 << 16);
     private boolean binaryResults;
+    private String tag = "";
 
     /** Connects on the loopback address. {@code startup} has the user, the database and the settings. */
     WireClient(int port, Map<String, String> startup) throws IOException {
@@ -105,6 +106,7 @@ final class WireClient implements AutoCloseable {
                     body.position(body.position() + 18);
                 });
                 case 'D' -> rows.add(IntStream.range(0, body.getShort()).mapToObj(_ -> readValue(body)).toList());
+                case 'C' -> tag = readText(body);
                 case 'E' -> {
                     for (byte field = body.get(); field != 0; field = body.get()) {
                         error.put((char) field, readText(body));
@@ -118,6 +120,11 @@ final class WireClient implements AutoCloseable {
         return error.isEmpty()
                 ? new Result(types, parameters, rows, null, null)
                 : Result.failure(error.get('C'), error.get('M'));
+    }
+
+    /** Returns the command tag of the last statement that succeeded. */
+    String tag() {
+        return tag;
     }
 
     private static String readText(ByteBuffer body) {

@@ -1,0 +1,128 @@
+package io.nokv.sql.change;
+
+import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.exec.support.Attempts.Done;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.scan.TempScan;
+import io.nokv.sql.lock.WriteLocks;
+import io.nokv.sql.parse.Change;
+import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The execution of a statement that changes temporary tables, or has changes in its WITH clause. The parts run one after the other, each to its end.
+ * All of them read the database as it was before the statement. Used by one thread.
+ */
+public final class ChangeParts implements AutoCloseable {
+    private final Execution execution;
+    private final TempSchema base;
+    private final Clock clock;
+    private final Map<String, TempWriter> writers = new TreeMap<>();
+    private final AffectedRows affected;
+    private final List<StatementRows> results = new ArrayList<>();
+    /** The result of the main part, until the caller takes it over. */
+    private Changes.@Nullable Done main;
+
+    /** @param base has the temporary tables that the parts change */
+    public ChangeParts(Execution execution, TempSchema base, Clock clock) {
+        this.execution = execution;
+        this.base = base;
+        this.clock = clock;
+        this.affected = new AffectedRows(execution);
+    }
+
+    /**
+     * Runs the parts. If one changes the namespace, the view of the execution must be a transaction, which the caller rolls back after a failure.
+     *
+     * @return the temporary tables after the statement
+     */
+    public TempSchema run(List<ChangePart> parts) {
+        if (parts.stream().anyMatch(ChangePart::changesNamespace)) {
+            NamespaceTxn txn = (NamespaceTxn) execution.view();
+            try (NamespaceView before = txn.frozenView()) {
+                execution.readFrom(before);
+                parts.forEach(part -> run(part, txn));
+            } finally {
+                execution.readFrom(txn);
+            }
+        } else {
+            parts.forEach(part -> run(part, null));
+        }
+        TempSchema schema = base;
+        for (TempWriter writer : writers.values()) {
+            schema = schema.with(writer.finish());
+        }
+        return schema;
+    }
+
+    private void run(ChangePart part, @Nullable NamespaceTxn txn) {
+        long used = execution.budget().used();
+        Changes.Done done = apply(part, txn);
+        if (part.isMain()) {
+            main = done;
+            return;
+        }
+        StatementRows rows = new StatementRows(execution);
+        results.add(rows);
+        try (Cursor returned = done.returned()) {
+            // The operators of the part have ended, so the next part gets their memory.
+            execution.budget().release(execution.budget().used() - used);
+            for (Object[] row = returned.next(); row != null; row = returned.next()) {
+                rows.add(row);
+            }
+        }
+        if (part.result() != null) {
+            TempScan.provide(execution, part.result(), _ -> rows.newReader());
+        }
+    }
+
+    private Changes.Done apply(ChangePart part, @Nullable NamespaceTxn txn) {
+        Change change = part.change();
+        if (change == null) {
+            return query(part.query());
+        }
+        if (change.table() != null) {
+            return Changes.apply(change, WriteLocks.around(change, part.query()), part.returning(), execution,
+                    Objects.requireNonNull(txn), clock, affected);
+        }
+        TempWriter writer = writers.computeIfAbsent(change.tableName(), name -> new TempWriter(base.rows(name)));
+        return new TempChanges(change, writer, part.returning(), execution).apply(part.query());
+    }
+
+    /** Reads the whole result before the commit, because an error in it must undo the changes. */
+    private Changes.Done query(Operator query) {
+        try (ReturnedRows rows = new ReturnedRows(null, execution); Cursor cursor = query.open(execution)) {
+            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                rows.addResult(row);
+            }
+            return new Changes.Done(0, rows.finish());
+        }
+    }
+
+    /** Returns the result of the main part. The caller closes its rows. */
+    public Changes.Done takeResult() {
+        Changes.Done result = Objects.requireNonNull(main);
+        main = null;
+        return result;
+    }
+
+    @Override
+    public void close() {
+        try (affected) {
+            results.forEach(StatementRows::close);
+            if (main != null) {
+                main.returned().close();
+            }
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.nokv.sql.temp;
+
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.error.SqlState;
+import org.jspecify.annotations.Nullable;
+
+/** A temporary sequence. Its existence is transactional, but as in PostgreSQL its value is not. Thread-safe. */
+public final class TempSequence {
+    /**
+     * A state of the sequence.
+     *
+     * @param isCalled whether {@code value} has been handed out
+     * @param current the result of {@code currval}; null before the first call of {@code nextval}
+     * @param epoch the number of times that drawn values were kept
+     */
+    public record State(long value, boolean isCalled, @Nullable Long current, long epoch) {}
+
+    private final SequenceDefinition definition;
+    private State state;
+
+    public TempSequence(SequenceDefinition definition) {
+        this.definition = definition;
+        this.state = new State(definition.start(), false, null, 0);
+    }
+
+    public SequenceDefinition definition() {
+        return definition;
+    }
+
+    /** Advances the sequence and returns its value. Fails with 2200H at the end of a sequence that does not cycle. */
+    public synchronized long next() {
+        long value = state.isCalled ? after(state.value) : state.value;
+        state = new State(value, true, value, state.epoch);
+        return value;
+    }
+
+    private long after(long value) {
+        boolean ascends = definition.increment() > 0;
+        long next = value + definition.increment();
+        if (ascends ? next > value && next <= definition.max() : next < value && next >= definition.min()) {
+            return next;
+        }
+        if (!definition.cycles()) {
+            throw SqlState.SEQUENCE_EXHAUSTED.failure("nextval: reached " + (ascends ? "maximum" : "minimum")
+                    + " value of sequence \"" + definition.name() + "\" ("
+                    + (ascends ? definition.max() : definition.min())
+                    + ")");
+        }
+        return ascends ? definition.min() : definition.max();
+    }
+
+    /** Returns the value that {@link #next} returned last. Fails with 55000 if it has not been called. */
+    public synchronized long current() {
+        if (state.current == null) {
+            throw SqlState.WRONG_OBJECT_STATE.failure("currval of sequence \"" + definition.name()
+                    + "\" is not yet defined in this session; call nextval first");
+        }
+        return state.current;
+    }
+
+    /** Sets the value. If {@code isCalled}, the next call of {@link #next} advances before it returns. */
+    public synchronized void set(long value, boolean isCalled) {
+        if (value < definition.min() || value > definition.max()) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure("setval: value " + value + " is out of bounds for sequence \""
+                    + definition.name() + "\" (" + definition.min() + ".." + definition.max() + ")");
+        }
+        state = new State(value, isCalled, isCalled ? Long.valueOf(value) : state.current, state.epoch);
+    }
+
+    public synchronized State state() {
+        return state;
+    }
+
+    /** Notes that the values drawn since a state stay in use, so that {@link #restore} must not repeat them. */
+    public synchronized void keepDrawnSince(State earlier) {
+        if (!state.equals(earlier)) {
+            state = new State(state.value, state.isCalled, state.current, state.epoch + 1);
+        }
+    }
+
+    /** Returns to a state, unless values that were drawn since then stay in use. */
+    public synchronized void restore(State earlier) {
+        if (state.epoch == earlier.epoch) {
+            state = earlier;
+        }
+    }
+}
