@@ -28,6 +28,15 @@ public interface LocalNamespace extends Namespace {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support indexes on columns");
     }
 
+    /**
+     * As {@link #setQuota}, but only if the quota still has the limits of {@code expected}. Two limits of 0 mean that there is no quota.
+     *
+     * @return false if the limits differ; nothing has changed then
+     */
+    default boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
+        throw NamespaceException.notImplemented(this, "compareAndSetQuota");
+    }
+
     /** Versions below this are refused. */
     long safePoint();
 

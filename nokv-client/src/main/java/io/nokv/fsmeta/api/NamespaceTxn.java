@@ -15,6 +15,14 @@ public interface NamespaceTxn extends NamespaceView {
         return mutations.stream().map(this::apply).toList();
     }
 
+    /**
+     * As {@link #apply}, for a missing directory that is created only because a path leads through it. If a concurrent transaction commits a directory
+     * of that name first, this transaction's entries move into that directory, and the returned inode number becomes invalid.
+     */
+    default MutationResult createParent(Mutation.Create create) {
+        return apply(create);
+    }
+
     /** A mark for {@link #rollbackTo}: undoes the changes since, for a statement that fails half-way. */
     int mark();
 

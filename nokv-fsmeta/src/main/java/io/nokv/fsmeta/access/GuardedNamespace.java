@@ -414,6 +414,12 @@ final class GuardedNamespace implements LocalNamespace {
     }
 
     @Override
+    public boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
+        rights.requireRead(expected.mount());
+        return administer("set quotas").compareAndSetQuota(expected, limitBytes, limitInodes);
+    }
+
+    @Override
     public Quota quota(String mount, long scope) {
         return read(mount, 0, () -> all.quota(mount, scope), part -> {
             part.requireList(scope);

@@ -39,6 +39,12 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
+    public MutationResult createParent(Mutation.Create create) {
+        steps.require(all, create, LongUnaryOperator.identity());
+        return applyPermitted(List.of(create), () -> List.of(all.createParent(create))).getFirst();
+    }
+
+    @Override
     public List<MutationResult> applyAll(List<Mutation> mutations) {
         int permitted = 0;
         try {
@@ -55,9 +61,13 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     private List<MutationResult> applyPermitted(List<Mutation> mutations) {
+        return applyPermitted(mutations, () -> all.applyAll(mutations));
+    }
+
+    private List<MutationResult> applyPermitted(List<Mutation> mutations, Supplier<List<MutationResult>> apply) {
         mutations.forEach(mutation -> changes(mutation.mount()));
         try {
-            List<MutationResult> results = new ArrayList<>(rights.asUser(() -> all.applyAll(mutations)));
+            List<MutationResult> results = new ArrayList<>(rights.asUser(apply));
             for (int i = 0; i < results.size(); i++) {
                 results.set(i, steps.shown(all, mutations.get(i), results.get(i)));
             }

@@ -14,11 +14,11 @@ import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
+import io.nokv.fsmeta.exec.change.Rebase;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
-import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
@@ -54,6 +54,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             return marks.size();
         }
     };
+    private final Rebase rebase;
     private boolean prepared;
     /** Null until the first lock request. */
     private TransactionLocks locks;
@@ -68,6 +69,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         this.txn = txn;
         this.rowLocks = rowLocks;
         this.changes = changeSets.begin(txn);
+        this.rebase = new Rebase(changes, () -> changes.limitMemory(savepoints));
         this.memory = new Reservation(changes.memoryPool(), ALLOWANCE_BYTES);
         changes.usage.setInteractive();
         chargeCache();
@@ -84,6 +86,14 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return call(() -> {
             changes.limitMemory(savepoints);
             return changes.applyOfClient(mutation, false);
+        });
+    }
+
+    @Override
+    public MutationResult createParent(Mutation.Create create) {
+        return call(() -> {
+            changes.limitMemory(savepoints);
+            return changes.createParent(create);
         });
     }
 
@@ -201,8 +211,14 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             if (locks != null) {
                 locks.restartAt(marks.get(mark).locks);
             }
-            changes.advance();
-            chargeCache();
+            try {
+                rebase.toLatest();
+            } catch (RuntimeException | Error e) {
+                undo(mark);
+                throw e;
+            } finally {
+                chargeCache();
+            }
             return null;
         });
     }
@@ -212,7 +228,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         if (!runner.isDistributed()) {
             readsUnsynced = true;
             call(() -> {
-                changes.advanceTo(runner.beginOrdered());
+                rebase.to(runner.beginOrdered());
                 return null;
             });
         }
@@ -278,17 +294,33 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
 
     @Override
     public void prepare(Runnable tick) {
-        CommitOutcome failure = call(() -> {
-            if (!prepared && locks != null && !txn.isReadOnly()) {
-                locks.prepareCommit();
+        call(() -> {
+            try {
+                if (!prepared) {
+                    if (locks != null && !txn.isReadOnly()) {
+                        locks.prepareCommit();
+                    }
+                    marks.clear();
+                    stage(tick);
+                    prepared = true;
+                }
+                return null;
+            } catch (RuntimeException | Error e) {
+                close();
+                throw e;
             }
-            prepared = true;
-            return changes.stage(tick);
         });
-        if (failure != null) {
-            close();
-            throw Attempts.conflict(failure, 1);
+    }
+
+    private void stage(Runnable tick) {
+        for (CommitOutcome failure = changes.stage(tick); failure != null; failure = changes.stage(tick)) {
+            prepareRetry(failure);
         }
+    }
+
+    private void prepareRetry(CommitOutcome failure) {
+        rebase.prepareRetry(failure);
+        chargeCache();
     }
 
     @Override
@@ -296,16 +328,19 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return call(() -> {
             try {
                 prepare(() -> {});
-                if (!txn.isReadOnly()) {
-                    beforeWrite.run();
+                while (true) {
+                    if (!txn.isReadOnly()) {
+                        beforeWrite.run();
+                    }
+                    CommitOutcome outcome = changes.commit();
+                    if (outcome instanceof CommitOutcome.Committed committed) {
+                        changes.shared.counters.changes.increment();
+                        commitVersion = committed.version();
+                        return commitVersion;
+                    }
+                    prepareRetry(outcome);
+                    stage(() -> {});
                 }
-                CommitOutcome outcome = changes.commit();
-                if (outcome instanceof CommitOutcome.Committed committed) {
-                    changes.shared.counters.changes.increment();
-                    commitVersion = committed.version();
-                    return commitVersion;
-                }
-                throw Attempts.conflict(outcome, 1);
             } catch (NokvException e) {
                 outcomeUnknown = e.code() == FailureCode.UNKNOWN_OUTCOME;
                 throw e;

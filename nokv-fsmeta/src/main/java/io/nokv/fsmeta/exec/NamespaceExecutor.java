@@ -24,7 +24,6 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
@@ -440,10 +439,6 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
-        if (steps.size() > NamespaceLimits.MAX_STEPS) {
-            throw new NamespaceException(Reason.TOO_LARGE,
-                    "transaction of " + steps.size() + " steps exceeds the limit of " + NamespaceLimits.MAX_STEPS);
-        }
         return change(() -> transactions.run(steps, id));
     }
 
@@ -474,6 +469,11 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
         return change(() -> parts.quotas.set(mount, scope, limitBytes, limitInodes));
+    }
+
+    @Override
+    public boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
+        return change(() -> parts.quotas.compareAndSet(expected, limitBytes, limitInodes));
     }
 
     @Override

@@ -292,6 +292,11 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
+    public boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
+        return executor.get().compareAndSetQuota(expected, limitBytes, limitInodes);
+    }
+
+    @Override
     public Quota quota(String mount, long scope) {
         return executor.get().quota(mount, scope);
     }

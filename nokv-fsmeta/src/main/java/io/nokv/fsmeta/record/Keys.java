@@ -24,6 +24,11 @@ public final class Keys {
 
     private Keys() {}
 
+    /** Returns whether {@link RowKey} can describe a key. The store also has other rows, such as the pages of events. */
+    public static boolean isNamespaceKey(byte[] key) {
+        return Bytes.startsWith(key, MAGIC);
+    }
+
     private static ByteWriter start(long mount) {
         return new ByteWriter(48).raw(MAGIC).u8(VERSION).orderedUnsigned(mount);
     }

@@ -131,6 +131,12 @@ class BufferedTxn implements Txn {
         return new Topics(List.copyOf(announced), required);
     }
 
+    /** Replaces the requirements of {@link #requireUnchanged}. */
+    final void resetRequired(Map<Long, Timestamp> earlier) {
+        required.clear();
+        required.putAll(earlier);
+    }
+
     final void requireOpen() {
         if (ended) {
             throw new NokvException(FailureCode.CLOSED, "the transaction has ended");
@@ -249,6 +255,18 @@ class BufferedTxn implements Txn {
     public void delete(byte[] key) {
         beforeWrite(key);
         buffer.delete(key);
+    }
+
+    @Override
+    public boolean isInserted(byte[] key) {
+        WriteBuffer.Change own = buffer.get(key);
+        return own != null && own.mustBeAbsent() && own.value() != null;
+    }
+
+    @Override
+    public void discard(byte[] key) {
+        requireOpen();
+        buffer.discard(key);
     }
 
     @Override

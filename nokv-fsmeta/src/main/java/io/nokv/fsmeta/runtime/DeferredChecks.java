@@ -71,6 +71,10 @@ final class DeferredChecks {
 
     /** Returns a buffered key that another transaction has changed up to the version of {@code view}, or null. */
     byte @Nullable [] check(View view) {
+        WriteBuffer.Change conflicting = conflict == null ? null : buffer.get(conflict);
+        if (conflicting != null && conflicting.isDiscarded()) {
+            conflict = null;
+        }
         if (conflict != null || isComplete(view)) {
             return conflict;
         }
@@ -79,8 +83,10 @@ final class DeferredChecks {
             List<byte[]> keys = new ArrayList<>();
             BitSet counters = new BitSet();
             for (; own != null && keys.size() < BATCH; own = buffer.up(own.getKey(), false)) {
-                counters.set(keys.size(), !isGuarded(own.getValue()));
-                keys.add(own.getKey());
+                if (!own.getValue().isDiscarded()) {
+                    counters.set(keys.size(), !isGuarded(own.getValue()));
+                    keys.add(own.getKey());
+                }
             }
             byte[] changed = findChanged(keys, counters, view);
             if (changed != null) {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -40,7 +41,12 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** While the budget is under pressure, a transaction spills at this size. Its temporary files need about as much memory. */
     private static final long MIN_SPILL_BYTES = 96L << 10;
 
+    /** The state of the transaction before an attempt to commit. */
+    private record Attempt(int mark, Map<Long, Timestamp> required) {}
+
     private final TransactionalStore kv;
+    /** Null unless a failed commit leaves the transaction open. */
+    private @Nullable Attempt attempt;
     /** Null until the writes exceed the allowance. */
     private @Nullable Reservation memory;
     private SafePoint.Hold hold;
@@ -86,10 +92,11 @@ final class KvTxn extends BufferedTxn implements Spillable {
     @Override
     public void checkByTopic(byte[] key, long topic) {
         requireOpen();
-        if (buffer.get(key) != null) {
+        WriteBuffer.Change own = buffer.get(key);
+        if (own != null && !own.isDiscarded()) {
             return;
         }
-        // A large transaction has only one attempt to commit, so it cannot fall back from the topic to the key.
+        // Staged writes have only one attempt to commit, so it cannot fall back from the topic to the key.
         if (large != null || kv.marks().last(topic).value() > version()) {
             check(key);
         } else {
@@ -181,30 +188,60 @@ final class KvTxn extends BufferedTxn implements Spillable {
     }
 
     @Override
+    public void beginCommitAttempt() {
+        attempt = new Attempt(mark(), Map.copyOf(topics().required()));
+    }
+
+    @Override
+    public boolean undoCommitAttempt() {
+        requireOpen();
+        Attempt failed = Objects.requireNonNull(attempt);
+        attempt = null;
+        abortStaging();
+        buffer.unstage();
+        rollbackTo(failed.mark);
+        resetRequired(failed.required);
+        topicKeys.clear();
+        keyTopics.clear();
+        return true;
+    }
+
+    private void abortStaging() {
+        if (large != null) {
+            large.close();
+            large = null;
+        }
+    }
+
+    @Override
     public @Nullable CommitOutcome stage(Runnable tick) {
         requireOpen();
+        boolean staysOpen = false;
+        try {
+            CommitOutcome failure = stageSpilled(tick);
+            staysOpen = failure == null || attempt != null;
+            return failure;
+        } finally {
+            if (!staysOpen) {
+                close();
+            }
+        }
+    }
+
+    private @Nullable CommitOutcome stageSpilled(Runnable tick) {
         byte[] changed = finishDeferredChecks();
         if (changed != null) {
-            close();
             return new CommitOutcome.Conflict(changed);
         }
         if (!buffer.isSpilled() || large != null) {
             return null;
         }
-        boolean staged = false;
-        try {
-            large = new LargeCommit(kv.staging(), new Timestamp(version()));
-            CommitAnswer failure = large.stage(buffer.stage(), () -> {
-                kv.requireSpace(tolerated, null);
-                tick.run();
-            });
-            staged = failure == null;
-            return staged ? null : outcome(failure);
-        } finally {
-            if (!staged) {
-                close();
-            }
-        }
+        large = new LargeCommit(kv.staging(), new Timestamp(version()));
+        CommitAnswer failure = large.stage(buffer.stage(), () -> {
+            kv.requireSpace(tolerated, null);
+            tick.run();
+        });
+        return failure == null ? null : outcome(failure);
     }
 
     @Override
@@ -215,33 +252,42 @@ final class KvTxn extends BufferedTxn implements Spillable {
     @Override
     public CommitOutcome commit() {
         requireOpen();
+        boolean staysOpen = false;
         try {
-            CommitOutcome unstaged = stage(() -> {});
-            if (unstaged != null) {
-                return unstaged;
-            }
-            if (buffer.size() == 0) {
-                return new CommitOutcome.Committed(version());
-            }
-            byte[] hopeless = buffer.hopelessKey();
-            if (hopeless != null) {
-                return new CommitOutcome.Missing(hopeless);
-            }
-            if (large != null) {
-                return outcome(large.commit(writes(topics())));
-            }
-            WriteSet writes = writes(withKeyTopics());
-            kv.requireSpace(tolerated, () -> writes.keys().iterator());
-            CommitAnswer answer = kv.commit(writes, ordered);
-            if (answer instanceof CommitAnswer.Outdated(long topic) && keyTopics.contains(topic)) {
-                // Many keys share a topic, so the announced change may have been of another key.
-                topicKeys.forEach(this::check);
-                answer = kv.commit(writes(topics()), ordered);
-            }
-            return outcome(answer);
+            CommitOutcome outcome = commitWrites();
+            staysOpen = attempt != null && !(outcome instanceof CommitOutcome.Committed);
+            return outcome;
         } finally {
-            close();
+            if (!staysOpen) {
+                close();
+            }
         }
+    }
+
+    private CommitOutcome commitWrites() {
+        CommitOutcome unstaged = stageSpilled(() -> {});
+        if (unstaged != null) {
+            return unstaged;
+        }
+        if (buffer.size() == 0) {
+            return new CommitOutcome.Committed(version());
+        }
+        byte[] hopeless = buffer.hopelessKey();
+        if (hopeless != null) {
+            return new CommitOutcome.Missing(hopeless);
+        }
+        if (large != null) {
+            return outcome(large.commit(writes(topics())));
+        }
+        WriteSet writes = writes(withKeyTopics());
+        kv.requireSpace(tolerated, () -> writes.keys().iterator());
+        CommitAnswer answer = kv.commit(writes, ordered);
+        if (answer instanceof CommitAnswer.Outdated(long topic) && keyTopics.contains(topic)) {
+            // Many keys share a topic, so the announced change may have been of another key.
+            topicKeys.forEach(this::check);
+            answer = kv.commit(writes(topics()), ordered);
+        }
+        return outcome(answer);
     }
 
     private WriteSet writes(Topics topics) {
@@ -276,10 +322,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
 
     @Override
     public void close() {
-        if (large != null) {
-            large.close();
-            large = null;
-        }
+        abortStaging();
         if (memory != null) {
             memory.close();
         }

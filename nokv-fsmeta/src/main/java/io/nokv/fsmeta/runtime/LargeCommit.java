@@ -51,7 +51,7 @@ final class LargeCommit implements AutoCloseable {
                 }
                 boolean isCounter = !change.getValue().deltas().isEmpty();
                 hasCounters |= isCounter;
-                if (isCounter == (pass == 1)) {
+                if (isCounter == (pass == 1) && !change.getValue().isDiscarded()) {
                     add(change.getValue().toMutation(change.getKey()));
                 }
                 CommitAnswer failure = isBatchFull() || !all.hasNext() ? send(pass, tick) : null;

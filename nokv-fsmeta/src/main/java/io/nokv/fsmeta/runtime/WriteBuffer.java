@@ -49,6 +49,11 @@ final class WriteBuffer implements BufferedWrites {
                     beneath == null ? new Beneath() : beneath);
         }
 
+        /** Returns whether the commit has nothing to do for the key, because its write was discarded. */
+        boolean isDiscarded() {
+            return !replaces && !checked && deltas.isEmpty();
+        }
+
         /** Whether a reader of this transaction sees something else than what is stored. */
         boolean shows() {
             return replaces || !deltas.isEmpty();
@@ -164,6 +169,10 @@ final class WriteBuffer implements BufferedWrites {
 
     void delete(byte[] key) {
         change(key, before -> before.replacing(null, 0, before.mustBeAbsent));
+    }
+
+    void discard(byte[] key) {
+        change(key, _ -> Change.NOTHING);
     }
 
     void check(byte[] key) {
@@ -294,6 +303,11 @@ final class WriteBuffer implements BufferedWrites {
         return all;
     }
 
+    /** Permits changes of the staged keys again, after the store has dropped them. */
+    void unstage() {
+        staged = false;
+    }
+
     /** A key whose delta can find nothing, or null. */
     byte[] hopelessKey() {
         if (!mayBeHopeless) {
@@ -310,7 +324,11 @@ final class WriteBuffer implements BufferedWrites {
     /** Returns the changes in memory, by key. */
     List<Mutation> toMutations() {
         List<Mutation> mutations = new ArrayList<>(changes.size());
-        changes.forEach((key, change) -> mutations.add(change.toMutation(key)));
+        changes.forEach((key, change) -> {
+            if (!change.isDiscarded()) {
+                mutations.add(change.toMutation(key));
+            }
+        });
         return mutations;
     }
 

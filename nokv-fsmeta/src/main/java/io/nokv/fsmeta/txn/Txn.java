@@ -28,6 +28,16 @@ public interface Txn extends View, AutoCloseable {
 
     void delete(byte[] key);
 
+    /** Returns whether this transaction has put {@code key} by an {@link #insert} that requires it to be absent. */
+    default boolean isInserted(byte[] key) {
+        return false;
+    }
+
+    /** Drops the write and the check of {@code key}, so that the transaction reads the stored row again and does not conflict on it. */
+    default void discard(byte[] key) {
+        throw new UnsupportedOperationException("this type of transaction cannot discard a write");
+    }
+
     /** Requires that nobody changed {@code key} between this transaction's version and its commit. */
     void check(byte[] key);
 
@@ -126,6 +136,21 @@ public interface Txn extends View, AutoCloseable {
 
     /** The keys that were written since {@code mark}, each once. Nothing may have been spilled since. */
     List<byte[]> writtenSince(int mark);
+
+    /**
+     * Starts an attempt to commit. If {@link Spillable#stage} or {@link #commit} then returns a failure, the transaction stays open for
+     * {@link #undoCommitAttempt} or {@link #close}.
+     */
+    default void beginCommitAttempt() {}
+
+    /**
+     * Undoes the staging, and the writes and requirements since {@link #beginCommitAttempt}.
+     *
+     * @return false if this type of transaction has only one attempt
+     */
+    default boolean undoCommitAttempt() {
+        return false;
+    }
 
     /**
      * Applies everything or nothing, durably. Ends the transaction. A failure whose outcome cannot be known is a

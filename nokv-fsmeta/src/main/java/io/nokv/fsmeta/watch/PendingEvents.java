@@ -5,6 +5,7 @@ import io.nokv.fsmeta.txn.Txn;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The events of a transaction before its commit. A large transaction moves them into its own writes as {@link PagedEvents}. Not thread-safe. */
 public final class PendingEvents {
@@ -45,6 +46,10 @@ public final class PendingEvents {
 
     public boolean isEmpty() {
         return count == 0;
+    }
+
+    public boolean isPaged() {
+        return paged > 0;
     }
 
     public long mark() {
@@ -114,6 +119,24 @@ public final class PendingEvents {
             removesTrees |= RemovedTree.createsHolder(event);
         } else {
             FeedEvents.decode(FeedEvents.encode(List.of(events))).forEach(this::note);
+        }
+    }
+
+    /** Passes all events to {@code consumer}, about a page at a time, and discards their rows. This object must not be used afterwards. */
+    public void drain(Consumer<List<FeedEvent>> consumer) {
+        int passed = 0;
+        while (passed < paged) {
+            byte[] key = PagedEvents.key(id, passed);
+            List<FeedEvent> page = FeedEvents.decode(txn.written(key));
+            txn.discard(key);
+            passed += page.size();
+            consumer.accept(page);
+        }
+        List<FeedEvent> rest = FeedEvents.decode(FeedEvents.encode(unpaged));
+        cuts.add(count);
+        for (int cut : cuts) {
+            consumer.accept(rest.subList(passed - paged, cut - paged));
+            passed = cut;
         }
     }
 

@@ -13,7 +13,9 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.StoredViews;
@@ -66,6 +68,12 @@ class AccessControlTest {
         if (type == RowLockRequest.class) {
             return new RowLockRequest("m", List.of(Namespace.ROOT_INODE), RowLockRequest.Mode.EXCLUSIVE,
                     RowLockRequest.Policy.NOWAIT, 1);
+        }
+        if (type == Mutation.Create.class) {
+            return new Mutation.Create("m", Namespace.ROOT_INODE, FileName.of("a"), NewInode.directory(0755));
+        }
+        if (type == Quota.class) {
+            return new Quota("m", Namespace.ROOT_INODE, 0, 0, 0, 0);
         }
         if (type == long.class) {
             return 0L;
@@ -152,11 +160,11 @@ class AccessControlTest {
                 Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree",
                         "cloneSubtree", "transact",
                         "registerMount",
-                        "retireMount", "setQuota", "checkUsage", "purgeMount", "changeAuthority", "createIndex",
+                        "retireMount", "setQuota", "compareAndSetQuota", "checkUsage", "purgeMount", "changeAuthority", "createIndex",
                         "dropIndex",
                         "snapshotSubtree", "retireSnapshot", "createSession", "setLock", "renewSession",
                         "destroySession",
-                        "txn.apply", "txn.applyAll", "txn.lockRows", "txn.rewrite", "views.put"),
+                        "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite", "views.put"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }

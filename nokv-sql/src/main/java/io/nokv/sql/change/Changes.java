@@ -68,12 +68,16 @@ public final class Changes {
         }
     }
 
-    /** For a change that is no part of transactions. */
-    public static long applyToRegistry(Change change, Operator query, Execution execution, LocalNamespace namespace) {
+    /** Runs a change that is no part of transactions. After 40001, the caller may run it again at a later version with the same {@code progress}. */
+    public static long applyToRegistry(Change change, Operator query, Execution execution, LocalNamespace namespace,
+            QuotaProgress progress) {
+        long earlier = progress.beginAttempt();
+        boolean upserts = change.verb() == Change.Verb.MERGE
+                || (change.conflict() != null && change.conflict().update() != null);
         try (StatementRows all = new StatementRows(execution)) {
             read(change, query, execution, all, null);
-            return applyAll(change, all, execution, null,
-                    (part, rows) -> new RegistryChanges(part, rows, namespace, execution.mount()).apply());
+            return earlier + applyAll(change, all, execution, null, (part, rows) -> new RegistryChanges(part, rows,
+                    namespace, execution.mount(), progress, upserts).apply());
         }
     }
 

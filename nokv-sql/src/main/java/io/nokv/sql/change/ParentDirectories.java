@@ -66,7 +66,7 @@ final class ParentDirectories {
             Entry entry = find(path);
             if (entry == null) {
                 Target target = create(path.mount(), path.path(), uid, gid);
-                entry = portions.applyNow(new Mutation.Create(path.mount(), target.parent, target.name,
+                entry = portions.current().createParent(new Mutation.Create(path.mount(), target.parent, target.name,
                         new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid, 0, 0, null, null)))
                         .entry();
             } else {

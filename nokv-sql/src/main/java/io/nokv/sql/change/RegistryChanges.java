@@ -12,20 +12,26 @@ import java.util.Locale;
 
 /**
  * Changes of mounts and quotas, and the end of sessions. Each row takes effect by itself and at once: the registry is not part of transactions,
- * so a statement that fails half-way has done the rows before.
+ * so a statement that fails half-way has done the rows before. A quota changes only if it still has the limits that the statement has read.
  */
 final class RegistryChanges {
     private final Change change;
     private final ChangeRows rows;
     private final LocalNamespace namespace;
     private final String defaultMount;
+    private final QuotaProgress progress;
+    /** Whether the statement updates a row instead of inserting it, if the row exists. */
+    private final boolean insertsOrUpdates;
     private long count;
 
-    RegistryChanges(Change change, ChangeRows rows, LocalNamespace namespace, String defaultMount) {
+    RegistryChanges(Change change, ChangeRows rows, LocalNamespace namespace, String defaultMount,
+            QuotaProgress progress, boolean insertsOrUpdates) {
         this.change = change;
         this.rows = rows;
         this.namespace = namespace;
         this.defaultMount = defaultMount;
+        this.progress = progress;
+        this.insertsOrUpdates = insertsOrUpdates;
     }
 
     long apply() {
@@ -77,28 +83,30 @@ final class RegistryChanges {
     }
 
     private void quota(Object[] row) {
-        if (change.verb() == Change.Verb.INSERT) {
-            String mount = rows.givenMount(row, defaultMount);
-            long scope = givenScope(row);
-            for (Quota quota : namespace.quotas(mount)) {
-                if (quota.scope() == scope && (quota.limitBytes() != 0 || quota.limitInodes() != 0)) {
-                    conflict("mount " + mount + " already has a quota " + QuotaScope.describe(scope));
-                    return;
-                }
-            }
-            namespace.setQuota(mount, scope, limit(row, "limit_bytes", 0), limit(row, "limit_inodes", 0));
+        Quota read = change.verb() == Change.Verb.INSERT
+                ? new Quota(rows.givenMount(row, defaultMount), givenScope(row), 0, 0, 0, 0)
+                : new Quota((String) rows.known(row, "mount"), knownScope(row), rows.knownLong(row, "limit_bytes"),
+                        rows.knownLong(row, "limit_inodes"), 0, 0);
+        if (progress.wasChangedEarlier(read)) {
+            count--;
             return;
         }
-        String mount = (String) rows.known(row, "mount");
-        long scope = change.table() == NamespaceTable.OWNER_QUOTAS
+        boolean deletes = change.verb() == Change.Verb.DELETE;
+        if (namespace.compareAndSetQuota(read, deletes ? 0 : limit(row, "limit_bytes", read.limitBytes()),
+                deletes ? 0 : limit(row, "limit_inodes", read.limitInodes()))) {
+            progress.changed(read);
+        } else if (change.verb() == Change.Verb.INSERT && !insertsOrUpdates) {
+            conflict("mount " + read.mount() + " already has a quota " + QuotaScope.describe(read.scope()));
+        } else {
+            throw SqlState.CONFLICT.failure("conflict with a concurrent change of the quota "
+                    + QuotaScope.describe(read.scope()) + " in mount " + read.mount());
+        }
+    }
+
+    private long knownScope(Object[] row) {
+        return change.table() == NamespaceTable.OWNER_QUOTAS
                 ? owner((String) rows.known(row, "owner"), rows.knownLong(row, "id"))
                 : rows.knownLong(row, "scope");
-        if (change.verb() == Change.Verb.DELETE) {
-            namespace.setQuota(mount, scope, 0, 0);
-        } else {
-            namespace.setQuota(mount, scope, limit(row, "limit_bytes", rows.knownLong(row, "limit_bytes")),
-                    limit(row, "limit_inodes", rows.knownLong(row, "limit_inodes")));
-        }
     }
 
     private long givenScope(Object[] row) {

@@ -6,9 +6,11 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.ChangeParts;
 import io.nokv.sql.change.Changes;
+import io.nokv.sql.change.QuotaProgress;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
@@ -92,9 +94,7 @@ final class SessionChanges {
     }
 
     private SqlResult changeAlone(Run whole, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
-        long start = ports.clock().monotonicNanos();
-        for (int attempt = 1;; attempt++) {
-            Run run = attempt == 1 ? whole : whole.after((ports.clock().monotonicNanos() - start) / 1_000_000L);
+        return retrying(whole, run -> {
             SqlResult result = null;
             try (NamespaceTxn alone = context.namespace.begin()) {
                 if (run.plan().locks()) {
@@ -108,8 +108,21 @@ final class SessionChanges {
                 if (result != null) {
                     result.close();
                 }
+                throw e;
+            }
+        }, MAX_ATTEMPTS);
+    }
+
+    /** Runs a statement again while it fails with 40001. */
+    private SqlResult retrying(Run whole, Function<Run, SqlResult> statement, int maxAttempts) {
+        long start = ports.clock().monotonicNanos();
+        for (int attempt = 1;; attempt++) {
+            try {
+                return statement.apply(
+                        attempt == 1 ? whole : whole.after((ports.clock().monotonicNanos() - start) / 1_000_000L));
+            } catch (RuntimeException e) {
                 SqlFailure failure = SqlErrors.of(e);
-                if (!failure.sqlState().equals(SqlState.CONFLICT.code()) || attempt == MAX_ATTEMPTS) {
+                if (!failure.sqlState().equals(SqlState.CONFLICT.code()) || attempt == maxAttempts) {
                     throw failure;
                 }
                 long most = BACKOFF_NANOS << Math.min(attempt, 6);
@@ -182,15 +195,18 @@ final class SessionChanges {
                             + " take effect immediately and cannot be part of a transaction; "
                             + "run the statement outside a transaction");
         }
-        try (NamespaceView view = context.namespace.view(0)) {
-            Execution execution = context.start(run, view);
-            try {
-                return new UpdateResult(
-                        Changes.applyToRegistry(change, run.plan().operator(), execution, context.namespace));
-            } finally {
-                context.active.ended(run.statementId(), execution);
+        QuotaProgress progress = new QuotaProgress();
+        return retrying(run, attempt -> {
+            try (NamespaceView view = context.namespace.view(0)) {
+                Execution execution = context.start(attempt, view);
+                try {
+                    return new UpdateResult(Changes.applyToRegistry(change, run.plan().operator(), execution,
+                            context.namespace, progress));
+                } finally {
+                    context.active.ended(run.statementId(), execution);
+                }
             }
-        }
+        }, change.table() == NamespaceTable.QUOTAS || change.table() == NamespaceTable.OWNER_QUOTAS ? MAX_ATTEMPTS : 1);
     }
 
     SqlResult changeDirectly(DirectChange change, long statementId, long timeoutMillis) {

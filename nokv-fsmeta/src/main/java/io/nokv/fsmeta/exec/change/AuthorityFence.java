@@ -106,6 +106,7 @@ public record AuthorityFence(MountChanges m, long era) {
 
     /** The nearest one on the way up; null when there is none. */
     private static SubtreeAuthority around(MountChanges m, long directory) {
+        m.dependencies.onPlace(directory);
         return of(m, m.reads.ancestors().inherited(directory, at -> of(m, at) == null ? null : Long.valueOf(at),
                 Ancestors.NONE, (ofParent, _) -> ofParent, m.memoOfSettings(AncestorCache.Fact.AUTHORITY)));
     }

@@ -12,7 +12,6 @@ import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
-import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
@@ -21,15 +20,19 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.Announcement;
 import io.nokv.fsmeta.watch.FeedEvent;
 import io.nokv.fsmeta.watch.PendingEvents;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +49,9 @@ public final class ChangeSet {
     public final UsageChanges usage = new UsageChanges();
     public final PendingDeltas totals;
     private final Map<String, MountChanges> mounts = new LinkedHashMap<>();
-    private final PendingEvents events;
+    private PendingEvents events;
+    /** Whether changes produce no events. */
+    private boolean silent;
     final InodeAllocation numbers;
     private boolean reclaiming;
     private boolean retried;
@@ -100,6 +105,7 @@ public final class ChangeSet {
                 case Mutation.Rename rename -> RenamePrimitive.apply(m, rename, subtree);
             };
             requireNotTooLarge();
+            m.parents.applied(mutation, result);
             if (addsData(mutation)) {
                 txn.addsData();
             }
@@ -194,9 +200,15 @@ public final class ChangeSet {
         spillableKeys = txn.size();
     }
 
-    /** Does the long part of a large commit; see {@link Spillable#stage}. Only {@link #commit} may follow. */
+    /**
+     * Starts an attempt to commit a client's transaction, and does the long part of a large commit; see {@link Spillable#stage}. Only {@link #commit}
+     * or {@link Rebase#prepareRetry} may follow.
+     */
     public @Nullable CommitOutcome stage(Runnable tick) {
+        mounts.values().forEach(MountChanges::recountQuotas);
+        mounts.values().forEach(m -> m.parents.redirectEvents());
         events.finishPages();
+        txn.beginCommitAttempt();
         Spillable spillable = txn.spillable();
         return spillable == null ? null : spillable.stage(tick);
     }
@@ -252,12 +264,20 @@ public final class ChangeSet {
         return apply(mutation, subtree);
     }
 
+    /** As {@link #applyOfClient}, for a missing parent directory; see {@link ImplicitParents}. */
+    public MutationResult createParent(Mutation.Create create) {
+        MutationResult result = applyOfClient(create, false);
+        on(create.mount()).parents.created(result.entry());
+        return result;
+    }
+
     /** Writes the attributes of the inode that {@code unchanged} names as they are. The caller checks the permissions. */
     public void rewrite(Mutation.SetAttr unchanged, boolean notifies) {
         requireNoTrashRecord(unchanged);
         MountChanges m = on(unchanged.mount());
         new AuthorityFence(m, CallContext.current().era()).admit(unchanged);
         SetAttrPrimitive.rewrite(m, unchanged.inode(), notifies);
+        m.parents.changed(unchanged.inode());
         txn.addsData();
         requireNotTooLarge();
     }
@@ -318,31 +338,31 @@ public final class ChangeSet {
         mounts.values().forEach(MountChanges::rolledBack);
     }
 
-    /** Moves the transaction to the latest version. Fails with CONFLICT if its changes could not be committed any more. */
-    public void advance() {
-        advanceTo(shared.runner.begin());
+    Collection<MountChanges> mounts() {
+        return mounts.values();
     }
 
-    /** As {@link #advance}, to the version of an unused transaction, which this closes. */
-    public void advanceTo(Txn newer) {
-        try (newer) {
-            if (newer.version() <= txn.version()) {
-                return;
-            }
-            for (MountChanges m : mounts.values()) {
-                if (!txn.isReadOnly()
-                        && shared.mounts.cachedState(newer, m.mount, m.reads.mountName).version() > txn.version()) {
-                    throw Attempts.conflict(new CommitOutcome.Conflict(Keys.mount(m.mount)), 1);
-                }
-            }
-            byte[] changed = paths == null ? null : paths.findChanged(() -> newer);
-            if (changed == null) {
-                changed = txn.advanceTo(newer);
-            }
-            if (changed != null) {
-                throw Attempts.conflict(new CommitOutcome.Conflict(changed), 1);
-            }
-            mounts.values().forEach(MountChanges::advanced);
+    /** Runs changes that watches do not receive. */
+    void withoutEvents(Runnable action) {
+        silent = true;
+        try {
+            action.run();
+        } finally {
+            silent = false;
+        }
+    }
+
+    /** Replaces each event by the result of {@code rewrite}, or drops it if that is null. Invalidates all marks. */
+    void rewriteEvents(Function<FeedEvent, @Nullable FeedEvent> rewrite) {
+        PendingEvents old = events;
+        events = new PendingEvents(txn, shared.ports.entropy());
+        old.drain(page -> {
+            page.stream().map(rewrite).filter(Objects::nonNull).forEach(events::add);
+            limitMemory(List.of());
+        });
+        if (old.isPaged()) {
+            // Only paged events are exempt from the limit on a watch's unread events.
+            events.writePages(Objects.requireNonNull(txn.spillable()).changeRetentionMillis());
         }
     }
 
@@ -357,14 +377,14 @@ public final class ChangeSet {
     }
 
     void event(FeedEvent event) {
-        if (!reclaiming || event.kind() != WatchEvent.Kind.REMOVED || event.name() == null) {
+        if (!silent && (!reclaiming || event.kind() != WatchEvent.Kind.REMOVED || event.name() == null)) {
             events.add(event);
         }
     }
 
     /** None of them is a removal. */
     void events(Announcement.Encoded encoded) {
-        if (encoded.count() > 0) {
+        if (!silent && encoded.count() > 0) {
             events.add(encoded);
         }
     }
@@ -410,6 +430,11 @@ public final class ChangeSet {
         return paths;
     }
 
+    /** Returns the key of a directory on the transaction's paths that has changed up to {@code newer}, or null. */
+    byte @Nullable [] findChangedPath(View newer) {
+        return paths == null ? null : paths.findChanged(() -> newer);
+    }
+
     void directoryMoved() {
         if (paths != null) {
             paths.directoryMoved();
@@ -449,7 +474,9 @@ public final class ChangeSet {
             }
         }
         CommitOutcome outcome = shared.ports.scheduler().atNormalPriority("commit",
-                () -> parts.isEmpty() ? txn.commit() : shared.usage.commit(txn, usage, parts));
+                () -> parts.isEmpty()
+                        ? commitUnderSettings(changed)
+                        : shared.usage.commit(txn, usage, parts, () -> commitUnderSettings(changed)));
         if (outcome instanceof CommitOutcome.Committed(long version)) {
             committed = true;
             if (whenCommitted != null) {
@@ -461,6 +488,16 @@ public final class ChangeSet {
             }
         }
         return outcome;
+    }
+
+    /** Checks the settings last, after any refill of an allowance, so that a change of them has the least time to fail the commit. */
+    private CommitOutcome commitUnderSettings(List<MountChanges> changed) {
+        for (MountChanges mount : changed) {
+            if (!mount.requireSettings()) {
+                return new CommitOutcome.Conflict(Keys.mount(mount.mount));
+            }
+        }
+        return txn.commit();
     }
 
     /** To be called once, when the transaction has ended with a known outcome. */

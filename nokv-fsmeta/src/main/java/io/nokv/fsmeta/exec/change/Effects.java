@@ -136,6 +136,7 @@ public final class Effects {
      * @param after null when it goes
      */
     Effects owned(InodeBody before, InodeBody after) {
+        m.dependencies.onOwners(before, after);
         if (m.quotas().hasOwners()) {
             owned(before, -1);
             owned(after, 1);
@@ -311,8 +312,11 @@ public final class Effects {
             QuotaCheck.require(m, scope, new Usage(bytes, inodes), limits, m.changes.usage.of(m.mount, scope).taken());
         }
         m.changes.shared.counters.usageMutations.increment();
-        m.changes.usage.add(m.mount, scope, bytes, inodes, limits.bytes() != Long.MAX_VALUE,
-                limits.inodes() != Long.MAX_VALUE);
+        // A client's transaction may commit under limits that are set later.
+        boolean anyLimit = m.changes.usage.isInteractive();
+        m.changes.usage.add(m.mount, scope, bytes, inodes,
+                anyLimit ? refusable(bytes, on.freeBytes) : limits.bytes() != Long.MAX_VALUE,
+                anyLimit ? refusable(inodes, on.freeInodes) : limits.inodes() != Long.MAX_VALUE);
     }
 
     private static boolean refusable(long growth, long free) {

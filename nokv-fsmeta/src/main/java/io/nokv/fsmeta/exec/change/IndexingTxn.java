@@ -20,6 +20,7 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,22 @@ final class IndexingTxn extends ForwardingView implements Txn {
     public void delete(byte[] key) {
         beforeWrite(key, null, true);
         txn.delete(key);
+    }
+
+    /** Also discards the index entries of a dentry, which this transaction must have inserted. */
+    @Override
+    public void discard(byte[] key) {
+        if (ColumnIndexRows.kindOf(key, mountPrefix) == RowKind.DENTRY) {
+            RowKey.Dentry at = (RowKey.Dentry) RowKey.parse(key);
+            DentryRecord dentry = decode(key, txn.written(key), value -> DentryRecord.decode(value, at.parent()));
+            indexes.stream().map(index -> index.ofDentry(at, dentry)).filter(Objects::nonNull).forEach(txn::discard);
+        }
+        txn.discard(key);
+    }
+
+    @Override
+    public boolean isInserted(byte[] key) {
+        return txn.isInserted(key);
     }
 
     @Override

@@ -36,6 +36,7 @@ final class LinkedScopes {
     /** Charges a change of size in the accounting directory and in every scope that contains a name of the inode. */
     static void resized(MountChanges m, Effects effects, long inode, long home, long bytes) {
         effects.chargeLinked(home, bytes, 0);
+        m.dependencies.onPlace(inode);
         if (!m.quotas().hasScopesBelowRoot()) {
             return;
         }

@@ -5,6 +5,7 @@ import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -28,6 +29,7 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -44,6 +46,8 @@ public final class MountChanges {
     public Txn txn;
     public final NamespaceReads reads;
     public final long mount;
+    final SettingsDependencies dependencies = new SettingsDependencies(this);
+    final ImplicitParents parents = new ImplicitParents(this);
     /** The mount row as this transaction sees it; null until admitted. */
     private Mounts.State state;
     /** The version of the row as it is without this transaction; 0 until admitted. */
@@ -101,7 +105,33 @@ public final class MountChanges {
         if (orphansChanged) {
             Topic.ORPHANS.announce(txn, mount);
         }
-        return changes.shared.settings.prepareCommit(txn, mount, reads.mountName);
+        return changes.shared.settings.precheck(txn, mount, reads.mountName, this::adoptSettings);
+    }
+
+    /** Makes the commit depend on the mount's settings. Returns false if they have changed. */
+    boolean requireSettings() {
+        return changes.shared.settings.prepareCommit(txn, mount, reads.mountName, this::adoptSettings);
+    }
+
+    /** Lets a client's transaction commit under the quotas of {@code later}. Throws CONFLICT if a change of the settings concerns it. */
+    private boolean adoptSettings(View later) {
+        if (!changes.usage.isInteractive()) {
+            return false;
+        }
+        dependencies.validate(later);
+        quotas = changes.shared.quotas.config(later, mount,
+                changes.shared.mounts.cachedState(later, mount, reads.mountName));
+        return true;
+    }
+
+    /** Brings the transaction's own version of the mount row, if it has one, up to date with the quotas that others have set or removed. */
+    void recountQuotas() {
+        if (txn.written(Keys.mount(mount)) != null) {
+            admit();
+            QuotaConfig config = quotas();
+            int scopes = config.quotas.size() - (config.quotas.containsKey(Namespace.ROOT_INODE) ? 1 : 0);
+            putMountRow(state.record().withScopes(scopes).withOwners(config.hasOwners()));
+        }
     }
 
     boolean changesUsage() {
@@ -225,6 +255,7 @@ public final class MountChanges {
 
     /** The scopes with quotas around an inode charged in {@code directory}, below the root, sorted. */
     long[] scopesAround(long directory) {
+        dependencies.onPlace(directory);
         QuotaConfig config = quotas();
         if (!config.hasScopesBelowRoot()) {
             return QuotaScopes.NONE;
@@ -250,6 +281,7 @@ public final class MountChanges {
 
     /** Removes the quota and the authority of a directory that goes; the commit sees to what is kept of its usage. */
     void directoryRemoved(long directory) {
+        dependencies.onPlace(directory);
         dropAuthorities(authority -> authority.directory() == directory);
         if (quotas().quotas.containsKey(directory)) {
             txn.delete(Keys.quota(mount, directory));

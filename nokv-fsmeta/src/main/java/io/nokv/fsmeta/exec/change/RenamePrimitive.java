@@ -69,7 +69,7 @@ final class RenamePrimitive {
             inodeRemoved = remove(m, effects, to);
         }
         m.txn.delete(Keys.dentry(m.mount, from.parent(), from.name()));
-        move(m, effects, from, r.toParent(), r.toName(), to == null);
+        move(m, effects, from, r.toParent(), r.toName(), to == null, true);
         went(m, from, r.toParent(), r.toName());
         came(m, from, r.toParent(), r.toName());
         effects.write();
@@ -94,8 +94,8 @@ final class RenamePrimitive {
         if (to.isDirectory() && from.parent() != to.parent()) {
             MoveCheck.run(m, to.inode(), to.parent(), from.parent());
         }
-        move(m, effects, from, to.parent(), to.name(), false);
-        move(m, effects, to, from.parent(), from.name(), false);
+        move(m, effects, from, to.parent(), to.name(), false, true);
+        move(m, effects, to, from.parent(), from.name(), false, true);
         // Both names are free before they are taken, for whoever repeats this.
         went(m, from, to.parent(), to.name());
         went(m, to, from.parent(), from.name());
@@ -130,24 +130,36 @@ final class RenamePrimitive {
         return gone;
     }
 
-    /** Gives {@code moved} its new place, and counts it there and no longer in the old one. */
+    /** Moves an entry under its name into a directory that lacks the name. Its times stay. The caller removes the old dentry. */
+    static void relocate(MountChanges m, Effects effects, Found moved, long toParent) {
+        if (moved.isDirectory()) {
+            MoveCheck.run(m, moved.inode(), moved.parent(), toParent);
+        }
+        move(m, effects, moved, toParent, moved.name(), true, false);
+    }
+
+    /**
+     * Gives {@code moved} its new place, and counts it there and no longer in the old one.
+     *
+     * @param touches whether its ctime changes
+     */
     private static void move(MountChanges m, Effects effects, Found moved, long toParent, FileName toName,
-            boolean mustBeAbsent) {
+            boolean mustBeAbsent, boolean touches) {
         long inode = moved.inode();
         m.pathsChanged(inode, moved.record().type());
         effects.entries(moved.parent(), -1, moved.isDirectory()).entries(toParent, 1, moved.isDirectory());
         DentryRecord dentry = switch (moved.record()) {
             case DentryRecord.Embedded e -> {
-                InodeBody body = e.body().isDirectory() ? e.body() : m.touched(e.body());
+                InodeBody body = e.body().isDirectory() || !touches ? e.body() : m.touched(e.body());
                 effects.discharge(moved.parent(), body.size()).charge(toParent, body.size());
                 if (body.isDirectory()) {
-                    moveDirectory(m, effects, moved, toParent);
+                    moveDirectory(m, effects, moved, toParent, touches);
                 }
                 m.txn.put(Keys.inode(m.mount, inode), InodeRecord.Located.of(toParent, toName, body).encode());
                 yield new DentryRecord.Embedded(inode, body);
             }
             case DentryRecord.Remote remote -> {
-                moveLink(m, effects, moved, toParent, toName);
+                moveLink(m, effects, moved, toParent, toName, touches);
                 yield remote;
             }
         };
@@ -167,8 +179,10 @@ final class RenamePrimitive {
         m.renamed(WatchEvent.Kind.RENAMED_TO, toParent, toName, moved.inode(), moved.parent(), moved.name());
     }
 
-    private static void moveDirectory(MountChanges m, Effects effects, Found moved, long toParent) {
-        effects.status(moved.inode());
+    private static void moveDirectory(MountChanges m, Effects effects, Found moved, long toParent, boolean touches) {
+        if (touches) {
+            effects.status(moved.inode());
+        }
         m.event(WatchEvent.Kind.CHANGED, moved.inode(), null, moved.inode());
         if (moved.parent() != toParent) {
             m.changes.totals.setParent(m.mount, moved.inode(), toParent);
@@ -180,14 +194,15 @@ final class RenamePrimitive {
         }
     }
 
-    private static void moveLink(MountChanges m, Effects effects, Found moved, long toParent, FileName toName) {
+    private static void moveLink(MountChanges m, Effects effects, Found moved, long toParent, FileName toName,
+            boolean touches) {
         long inode = moved.inode();
         InodeRecord.Whole before = (InodeRecord.Whole) m.reads.requireWhole(inode).record();
         m.txn.delete(Keys.linkName(m.mount, inode, moved.parent(), moved.name()));
         LinkedScopes.afterNameRemoved(m, effects, inode, before, moved.parent());
         LinkedScopes.beforeNameAdded(m, effects, inode, before, toParent);
         m.txn.insert(Keys.linkName(m.mount, inode, toParent, toName), LinkNameRecord.encode());
-        InodeBody body = m.touched(before.body());
+        InodeBody body = touches ? m.touched(before.body()) : before.body();
         long home = Removal.isHomeWithout(m, inode, before.home(), moved.parent()) ? before.home() : toParent;
         m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Whole(body, before.links(), home).encode());
         if (home != before.home()) {

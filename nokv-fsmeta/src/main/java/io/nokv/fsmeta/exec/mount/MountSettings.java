@@ -8,12 +8,13 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * The cached rows of the mounts. A change reads its mount's settings here, and so touches no row outside its directory for them.
  *
  * <p>A commit that writes a mount's row announces {@link Topic#SETTINGS}. Every other change requires that topic to be unchanged. So all commits below
- * the row's version used the old settings, and all above it the new ones. Thread-safe.
+ * the row's version used the old settings, and all above it are valid under the new ones. Thread-safe.
  */
 public final class MountSettings {
     private final TxnRunner runner;
@@ -49,19 +50,39 @@ public final class MountSettings {
      * @return false if the settings have changed, so that the transaction must run again
      */
     public boolean prepareCommit(Txn txn, long mount, String name) {
+        return prepareCommit(txn, mount, name, _ -> false);
+    }
+
+    /** @param adopts receives a view with changed settings, and returns whether the transaction can commit under them */
+    public boolean prepareCommit(Txn txn, long mount, String name, Predicate<View> adopts) {
         if (txn.written(Keys.mount(mount)) != null) {
             // The write conflicts with every other change of the settings.
             Topic.SETTINGS.announce(txn, mount);
             return true;
         }
-        long topic = Topic.SETTINGS.of(mount);
-        long since = Math.max(txn.version(), runner.commitLog().lastChange(topic));
-        // The mark also moves for a commit that fails and for a new timestamp service. Only the row tells whether anything changed.
-        if (since > txn.version() && !txn.isReadOnly()
-                && state(runner.viewAt(since), mount, name).version() > txn.version()) {
+        long since = lastChange(txn, mount);
+        if (!permits(txn, mount, name, since, adopts)) {
             return false;
         }
-        txn.requireUnchanged(topic, since);
+        txn.requireUnchanged(Topic.SETTINGS.of(mount), since);
         return true;
+    }
+
+    /** As {@link #prepareCommit}, but the commit does not yet depend on the result. */
+    public boolean precheck(Txn txn, long mount, String name, Predicate<View> adopts) {
+        return txn.written(Keys.mount(mount)) != null || permits(txn, mount, name, lastChange(txn, mount), adopts);
+    }
+
+    private long lastChange(Txn txn, long mount) {
+        return Math.max(txn.version(), runner.commitLog().lastChange(Topic.SETTINGS.of(mount)));
+    }
+
+    private boolean permits(Txn txn, long mount, String name, long since, Predicate<View> adopts) {
+        if (since == txn.version() || txn.isReadOnly()) {
+            return true;
+        }
+        // The mark also moves for a commit that fails and for a new timestamp service. Only the row tells whether anything changed.
+        View later = runner.viewAt(since);
+        return state(later, mount, name).version() <= txn.version() || adopts.test(later);
     }
 }

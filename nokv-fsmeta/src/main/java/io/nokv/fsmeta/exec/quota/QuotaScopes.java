@@ -4,6 +4,7 @@ import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /** Which quota scopes enclose a directory. */
@@ -19,8 +20,13 @@ public final class QuotaScopes {
 
     /** Works like {@link #around(NamespaceReads, QuotaConfig, long)}, with the results of earlier walks. The caller must not change the array. */
     public static long[] around(NamespaceReads reads, QuotaConfig config, long directory, Memo<long[]> memo) {
+        return around(reads, config.quotas::containsKey, directory, memo);
+    }
+
+    /** Returns the directories at or above {@code directory} and below the root that {@code isScope} accepts, sorted. */
+    public static long[] around(NamespaceReads reads, LongPredicate isScope, long directory, Memo<long[]> memo) {
         return reads.ancestors().inherited(directory, at -> Inodes.isRoot(at) ? NONE : null, NONE,
-                (above, at) -> config.quotas.containsKey(at)
+                (above, at) -> isScope.test(at)
                         ? LongStream.concat(Arrays.stream(above), LongStream.of(at)).sorted().toArray()
                         : above,
                 memo);

@@ -29,6 +29,7 @@ import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * Any executor may run steps 2 and 3, also several at once; the leader of the mount does in the background. Thread-safe.
  */
 public final class Quotas {
+    /** The result of step 1: whether it stored the limits, and the usage unless the scope has to be counted. */
+    private record Begun(boolean stored, Optional<Usage> used) {}
+
     private final TxnRunner runner;
     private final ExecutorOptions options;
     private final ExecutorCounters counters;
@@ -86,6 +90,15 @@ public final class Quotas {
     }
 
     public Quota set(String name, long scope, long limitBytes, long limitInodes) {
+        return Objects.requireNonNull(set(name, scope, limitBytes, limitInodes, null));
+    }
+
+    /** Sets the limits of a quota if it still has those of {@code expected}, and returns whether it has. Two limits of 0 mean no quota. */
+    public boolean compareAndSet(Quota expected, long limitBytes, long limitInodes) {
+        return set(expected.mount(), expected.scope(), limitBytes, limitInodes, expected) != null;
+    }
+
+    private @Nullable Quota set(String name, long scope, long limitBytes, long limitInodes, @Nullable Quota expected) {
         if (limitBytes < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the byte limit of a quota must not be negative, but is " + limitBytes);
@@ -99,7 +112,7 @@ public final class Quotas {
         long mount = mounts.number(runner.latest(), name);
         setting.merge(mount, 1, Integer::sum);
         try {
-            return set(mount, name, scope, wanted);
+            return store(mount, name, scope, wanted, expected);
         } finally {
             setting.computeIfPresent(mount, (_, calls) -> calls == 1 ? null : calls - 1);
             // After a failure the quota may be stored but not counted, and so not enforced.
@@ -107,17 +120,19 @@ public final class Quotas {
         }
     }
 
-    private Quota set(long mount, String name, long scope, QuotaRecord wanted) {
+    /** Returns null if the quota does not have the expected limits. */
+    private @Nullable Quota store(long mount, String name, long scope, QuotaRecord wanted, @Nullable Quota expected) {
         conversion.convert(mount, name);
-        for (int attempt = 1; attempt <= options.attempts(); attempt++) {
-            Optional<Usage> known = mounts.change(name, txn -> begin(txn, name, scope, wanted)).value();
-            Usage used = known.isPresent() ? known.get() : finish(mount, name, scope, wanted);
-            if (used != null) {
-                return quota(name, scope, wanted, used);
-            }
-        }
-        throw new NamespaceException(Reason.CONFLICT,
-                "the quota " + QuotaScope.describe(scope) + " is being changed concurrently; try again");
+        Begun begun = mounts.change(name, txn -> expected == null || hasLimits(txn, mount, expected)
+                ? new Begun(true, begin(txn, name, scope, wanted))
+                : new Begun(false, Optional.empty())).value();
+        return begun.stored ? quota(name, scope, wanted, begun.used.orElseGet(() -> finish(mount, name, scope))) : null;
+    }
+
+    private static boolean hasLimits(View view, long mount, Quota expected) {
+        QuotaRecord stored = Objects.requireNonNullElse(QuotaConfig.read(view, mount, expected.scope()),
+                new QuotaRecord(0, 0, false));
+        return stored.limitBytes() == expected.limitBytes() && stored.limitInodes() == expected.limitInodes();
     }
 
     /** Returns the usage, or nothing if the scope has to be counted before its limits hold. */
@@ -159,16 +174,22 @@ public final class Quotas {
         return known;
     }
 
-    /** Counts the scope. Returns its usage, or null if another call has changed the quota. */
-    private @Nullable Usage finish(long mount, String name, long scope, QuotaRecord wanted) {
-        View view = runner.latest();
-        QuotaRecord begun = QuotaConfig.read(view, mount, scope);
-        if (begun != null && begun.counting()) {
+    /** Counts the scope and returns its usage. Limits that another call has set meanwhile stay, because that call is the later one. */
+    private Usage finish(long mount, String name, long scope) {
+        for (int attempt = 0; attempt <= options.attempts(); attempt++) {
+            View view = runner.latest();
+            QuotaRecord quota = QuotaConfig.read(view, mount, scope);
+            if (quota == null) {
+                requireScope(mounts.reads(view, name), scope);
+                return Objects.requireNonNull(usage.count(view, mount, name, List.of(scope)).get(scope));
+            }
+            if (!quota.counting()) {
+                return requireCounters(ScopeCounters.read(view, mount, scope), name, scope).used();
+            }
             count(view, mount, name, List.of(scope));
         }
-        view = runner.latest();
-        ScopeCounters counted = ScopeCounters.read(view, mount, scope);
-        return counted != null && wanted.equals(QuotaConfig.read(view, mount, scope)) ? counted.used() : null;
+        throw new NamespaceException(Reason.CONFLICT,
+                "the quota " + QuotaScope.describe(scope) + " is being changed concurrently; try again");
     }
 
     /** Completes the counters of scopes that are being counted in {@code view}, unless their quota has changed since. */

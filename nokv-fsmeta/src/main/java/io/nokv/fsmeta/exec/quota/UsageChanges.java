@@ -65,13 +65,15 @@ public final class UsageChanges {
     private final Map<Scope, Usage> committed = new HashMap<>();
     private boolean interactive;
     private boolean committing;
+    /** The scope whose limit has rejected the last commit, or 0. */
+    private long exceededScope;
 
     /** Declares that a client runs this transaction, so that a conflict is visible to it. */
     public void setInteractive() {
         interactive = true;
     }
 
-    boolean isInteractive() {
+    public boolean isInteractive() {
         return interactive;
     }
 
@@ -80,6 +82,34 @@ public final class UsageChanges {
         boolean first = !committing;
         committing = true;
         return first;
+    }
+
+    /** Drops the cached rows and the state of the last commit, after the transaction has moved to a later version. */
+    public void advanced() {
+        counters.clear();
+        committed.clear();
+        committing = false;
+        exceededScope = 0;
+    }
+
+    void exceeded(long scope) {
+        exceededScope = scope;
+    }
+
+    /** Returns the scope whose limit has rejected the last commit, or 0. Other failures on a counter only mean that its allowance was outdated. */
+    public long exceededScope() {
+        return exceededScope;
+    }
+
+    /** Lowers the peak of each scope by the inodes that it has lost since {@code before}, because the commit will never have created them. */
+    public void lowerPeaks(long mount, Map<Long, Change> before) {
+        before.forEach((scope, earlier) -> {
+            Change now = of(mount, scope);
+            long lost = earlier.inodes - now.inodes;
+            if (lost > 0 && now.mostInodes > now.inodes) {
+                enforce(mount, scope, now.mostBytes, Math.max(now.mostInodes - lost, now.inodes));
+            }
+        });
     }
 
     /** Notes that the transaction changes {@code directory}. The first one outside the trash decides which counters are used. */

@@ -17,6 +17,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +70,8 @@ public final class UsageCommits {
                 () -> Allowances.read(txn, mount, scope, group));
     }
 
-    /** Adds the changes to the counters and commits. If a limit no longer permits them, the outcome asks the caller to run again. */
-    public CommitOutcome commit(Txn txn, UsageChanges changes, List<Part> parts) {
+    /** Adds the changes to the counters and runs {@code commit}. If a limit no longer permits them, the outcome asks the caller to run again. */
+    public CommitOutcome commit(Txn txn, UsageChanges changes, List<Part> parts, Supplier<CommitOutcome> commit) {
         if (changes.beginCommit()) {
             for (Part part : parts) {
                 long group = group(changes, part.mount);
@@ -84,7 +85,7 @@ public final class UsageCommits {
                 }
             }
         }
-        CommitOutcome outcome = txn.commit();
+        CommitOutcome outcome = commit.get();
         if (outcome instanceof CommitOutcome.Missing || outcome instanceof CommitOutcome.OutOfBounds) {
             parts.forEach(part -> part.config.ampleCounters.clear());
         }
@@ -99,6 +100,8 @@ public final class UsageCommits {
             return null;
         }
         RowKey.Counter id = new RowKey.Counter(part.mount, group, scope);
+        // A change of a quota after the transaction's version may have revoked the allowance that this version shows.
+        boolean outdated = part.config.mountRowVersion > txn.version();
         Long ampleSince = part.config.ampleCounters.get(id);
         if (ampleSince != null && ampleSince <= txn.version() && need.bytes() <= MAX_UNCHECKED_GROWTH) {
             write(txn, id, change, change.taken(), need);
@@ -109,11 +112,12 @@ public final class UsageCommits {
             return addToNewCounter(txn, changes, part, id, change);
         }
         boolean limited = !part.config.limits(scope).equals(Usage.UNLIMITED);
-        if (!limited && Allowances.covers(own, AMPLE, 1)) {
+        if (!limited && !outdated && Allowances.covers(own, AMPLE, 1)) {
             part.config.ampleCounters.putIfAbsent(id, txn.version());
         }
         // The server cannot repeat a client's own transaction, and other regions may have recalled the allowance that its version shows.
-        boolean mayBeStale = limited && changes.isInteractive() && runner.isDistributed() && !need.equals(Usage.NONE);
+        boolean mayBeStale = (outdated || (limited && changes.isInteractive() && runner.isDistributed()))
+                && !need.equals(Usage.NONE);
         if (Allowances.covers(own, need, 1) && !mayBeStale) {
             write(txn, id, change, change.taken(), need);
             return null;
@@ -124,7 +128,7 @@ public final class UsageCommits {
                 yield null;
             }
             case Refill.Removed _ -> new CommitOutcome.Missing(key(id));
-            case Refill.Full full -> addAboveLimit(txn, part, id, change, full);
+            case Refill.Full full -> addAboveLimit(txn, changes, part, id, change, full);
         };
     }
 
@@ -148,9 +152,10 @@ public final class UsageCommits {
     }
 
     /** Accepts growth that no limit rejects. The transaction revokes all allowances, because the room that they promise is gone. */
-    private @Nullable CommitOutcome addAboveLimit(Txn txn, Part part, RowKey.Counter id, Change change,
-            Refill.Full full) {
-        Usage most = new Usage(change.mostBytes(), change.mostInodes());
+    private @Nullable CommitOutcome addAboveLimit(Txn txn, UsageChanges changes, Part part, RowKey.Counter id,
+            Change change, Refill.Full full) {
+        Usage most = new Usage(full.limits().bytes() == Long.MAX_VALUE ? Change.NO_GROWTH : change.mostBytes(),
+                full.limits().inodes() == Long.MAX_VALUE ? Change.NO_GROWTH : change.mostInodes());
         boolean restsOnRoom = false;
         for (int dimension : Usage.DIMENSIONS) {
             if (full.limits().get(dimension) == Long.MAX_VALUE
@@ -158,6 +163,7 @@ public final class UsageCommits {
                 throw UsageChanges.overflow(id.scope());
             }
             if (most.get(dimension) > full.room().get(dimension)) {
+                changes.exceeded(id.scope());
                 return new CommitOutcome.OutOfBounds(key(id), dimension);
             }
             restsOnRoom |= most.get(dimension) != Change.NO_GROWTH && most.get(dimension) <= 0;

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.Operation;
@@ -79,6 +80,10 @@ public final class Transactions {
     }
 
     public List<MutationResult> run(List<? extends Operation> steps, RequestId id) {
+        if (steps.size() > NamespaceLimits.MAX_STEPS) {
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "transaction of " + steps.size() + " steps exceeds the limit of " + NamespaceLimits.MAX_STEPS);
+        }
         return run(steps, false, id);
     }
 

@@ -77,7 +77,7 @@ public final class Attempts {
         String what = switch (outcome) {
             case CommitOutcome.Committed _ -> "committed";
 
-            case CommitOutcome.Outdated _ -> "a concurrent change of the mount's settings";
+            case CommitOutcome.Outdated o -> Topic.describe(o.topic());
             case CommitOutcome.Conflict c -> "a concurrent change of " + RowKey.describe(c.key());
             case CommitOutcome.AlreadyExists e -> "the concurrent creation of " + RowKey.describe(e.key());
             case CommitOutcome.Missing m -> "the concurrent removal of " + RowKey.describe(m.key());

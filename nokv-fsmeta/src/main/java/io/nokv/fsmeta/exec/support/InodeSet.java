@@ -24,6 +24,10 @@ public final class InodeSet {
         return size == 0;
     }
 
+    public int size() {
+        return size;
+    }
+
     public boolean contains(long inode) {
         return places[place(places, inode)] != 0;
     }

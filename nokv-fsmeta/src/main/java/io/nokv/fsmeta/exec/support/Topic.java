@@ -79,6 +79,20 @@ public enum Topic {
         return share(mount, directory, FIRST_REMOVAL_CODE, REMOVAL_SHARE_BITS);
     }
 
+    /** Returns the change that a store's topic number stands for, as the object of "conflict with". */
+    static String describe(long topic) {
+        long code = topic & ((1 << CODE_BITS) - 1);
+        if (code >= 1 << PATH_SHARE_BITS) {
+            return "a concurrent change of a directory or symlink on a path";
+        }
+        if (code >= SESSION_SHARES) {
+            return "the concurrent end of a session";
+        }
+        return code == SETTINGS.code
+                ? "a concurrent change of the mount's quotas, indexes or subtree authorities"
+                : code == USERS.code ? "a concurrent change of the users" : "a concurrent change of the mount";
+    }
+
     private static long share(long mount, long inode, int firstCode, int bits) {
         return (mount << CODE_BITS) | firstCode | ((inode * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - bits));
     }
