@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,20 @@ class ConcurrentModelTest {
         });
     }
 
+    /** Most calls here add or remove usage, among them removals to the trash, clones and restores. */
+    @Test
+    void historiesUnderTightQuotasAreLinearizable() throws Exception {
+        Replay.run(getClass(), "historiesUnderTightQuotasAreLinearizable", entropy -> {
+            for (int run = Integer.getInteger("nokv.runs", Tier.size(2, 40)); run > 0; run--) {
+                try (NamespaceUnderTest fs = NamespaceUnderTest
+                        .spread(ports -> new CommitRecorder(TestStore.KV.open(ports)), 1 + 2 * (run % 2))) {
+                    run(fs, entropy, ConcurrentHashMap.newKeySet(), CALLS_EACH / 2, null,
+                            (client, _) -> callUnderQuotas(client));
+                }
+            }
+        });
+    }
+
     @ParameterizedTest
     @EnumSource(TestStore.class)
     @Tag("slow")
@@ -98,6 +113,12 @@ class ConcurrentModelTest {
     static void run(NamespaceUnderTest fs, Entropy entropy, Set<String> seen, int calls,
             Consumer<ModelClient.Shared> fault)
             throws Exception {
+        run(fs, entropy, seen, calls, fault, (client, seed) -> callOne(client, (seed & 1) == 0, (seed & 6) != 0));
+    }
+
+    /** @param mix makes one random call; it receives the seed of the run */
+    private static void run(NamespaceUnderTest fs, Entropy entropy, Set<String> seen, int calls,
+            Consumer<ModelClient.Shared> fault, ObjLongConsumer<ModelClient> mix) throws Exception {
         CommitRecorder recorder = (CommitRecorder) fs.runner;
         ModelClient.Shared shared = new ModelClient.Shared(fs, seen);
         long seed = entropy.nextLong();
@@ -107,7 +128,8 @@ class ConcurrentModelTest {
         CountDownLatch faults = new CountDownLatch(fault == null ? 0 : 1);
         Together.run(ModelClient.CLIENTS + watchers.size() + 1 + (int) faults.getCount(), i -> {
             if (i < ModelClient.CLIENTS) {
-                work(new ModelClient(shared, i, new SeededEntropy(seed + i)), seed, calls, working, faults);
+                work(new ModelClient(shared, i, new SeededEntropy(seed + i)), client -> mix.accept(client, seed), calls,
+                        working, faults);
             }
             int watcher = i - ModelClient.CLIENTS;
             if (watcher > watchers.size()) {
@@ -150,8 +172,7 @@ class ConcurrentModelTest {
                 new Watcher(client.namespace, made.get(1).entry().inode(), true));
     }
 
-    /** Authorities and quotas refuse much, so some runs have none. */
-    private static void work(ModelClient client, long seed, int calls, CountDownLatch working, CountDownLatch faults) {
+    private static void work(ModelClient client, Consumer<ModelClient> mix, int calls, CountDownLatch working, CountDownLatch faults) {
         try {
             for (int i = 0; i < calls; i++) {
                 if (faults.getCount() > 0) {
@@ -169,7 +190,7 @@ class ConcurrentModelTest {
                         new ModelServices(client).restore(true);
                         new ModelJobs(client).changeGroup(true);
                     } else {
-                        callOne(client, (seed & 1) == 0, (seed & 6) != 0);
+                        mix.accept(client);
                     }
                 } finally {
                     turn.unlock();
@@ -180,6 +201,28 @@ class ConcurrentModelTest {
         }
     }
 
+    private static void callUnderQuotas(ModelClient client) {
+        ModelChanges changes = new ModelChanges(client);
+        ModelServices services = new ModelServices(client);
+        if (client.number == 0 && client.oneIn(3)) {
+            services.anyQuota();
+            return;
+        }
+        switch (client.dice(16)) {
+            case 0 -> services.snapshot();
+            case 1, 2 -> services.restore(false);
+            case 3 -> services.copy();
+            case 4 -> changes.publish();
+            case 5 -> changes.trash();
+            case 6 -> changes.transaction();
+            case 7 -> client.moveBoundary();
+            case 8, 9 -> new ModelPaths(client).one();
+            case 10, 11, 12 -> changes.create();
+            default -> changes.one();
+        }
+    }
+
+    /** Authorities and quotas refuse much, so some runs have none. */
     private static void callOne(ModelClient client, boolean authorities, boolean quotas) {
         ModelChanges changes = new ModelChanges(client);
         ModelServices services = new ModelServices(client);

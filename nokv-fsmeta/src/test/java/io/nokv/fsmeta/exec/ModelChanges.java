@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.ModelState.Rules;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
@@ -34,6 +35,13 @@ record ModelChanges(ModelClient client) {
         CallContext context = context();
         Mutation mutation = mutation();
         run(mutation.getClass().getSimpleName(), List.of(mutation), context);
+    }
+
+    /** Creates a file of a user who may have a quota. */
+    void create() {
+        run("Create", List.of(new Mutation.Create(MOUNT, client.directory(), FileName.of("f" + client.dice(20)),
+                new NewInode(FileType.FILE, 0666, client.dice(3), 0, client.dice(40), 0, null, null))),
+                CallContext.PLAIN);
     }
 
     void transaction() {
@@ -158,7 +166,7 @@ record ModelChanges(ModelClient client) {
             return results;
         });
         if (call.answer instanceof Reason reason) {
-            call.witness = state -> reason == Reason.CONFLICT
+            call.witness = state -> call.exhaustedAttempts()
                     || reason == Reason.OVERLOADED && kind.equals("EmptyTrash")
                     || refuses(state, context, steps, reason);
             return results;
@@ -201,7 +209,8 @@ record ModelChanges(ModelClient client) {
         assertTrue(!overtaken || client.history.during(call).stream()
                 .anyMatch(earlier -> !ModelNode.isRemoved(earlier.fs.nodes, mutation)),
                 () -> "in the trash: " + mutation);
-        ModelFs.Outcome outcome = state.apply(context.identity(), mutation, result.entry().inode(), overtaken);
+        ModelFs.Outcome outcome = state.apply(context.identity(), mutation, result.entry().inode(),
+                overtaken ? Rules.QUOTAS : Rules.ALL);
         assertNull(outcome.refused(), mutation::toString);
         assertEquals(text(outcome.result()), text(result), mutation::toString);
     }
@@ -216,22 +225,15 @@ record ModelChanges(ModelClient client) {
         Tried next(CallContext context, Mutation mutation, long number) {
             Set<Reason> found = state.objections(context, mutation);
             ModelState after = state.copy();
-            Stream.of(after.apply(context.identity(), mutation, number, false).refused(),
-                    state.copy().apply(context.identity(), mutation, number, true).refused()).filter(Objects::nonNull)
+            Stream.of(after.apply(context.identity(), mutation, number, Rules.ALL).refused(),
+                    state.copy().apply(context.identity(), mutation, number, Rules.NONE).refused()).filter(Objects::nonNull)
                     .forEach(found::add);
             return new Tried(found.isEmpty() ? after : state, found);
         }
     }
 
-    private static boolean isReserved(ModelState state, Reason reason) {
-        return reason == Reason.QUOTA_EXCEEDED && state.hasReservation && state.hasQuotas();
-    }
-
     private static boolean refuses(ModelState state, CallContext context, List<? extends Operation> steps,
             Reason reason) {
-        if (isReserved(state, reason)) {
-            return true;
-        }
         Tried tried = new Tried(state, Set.of());
         for (int i = 0; i < steps.size(); i++) {
             tried = tried.next(context, mutationOf(steps.get(i)), Inodes.directory(SPARE_GROUP + i));
@@ -247,9 +249,6 @@ record ModelChanges(ModelClient client) {
         Tried tried = new Tried(state, Set.of());
         for (int i = 0; i < steps.size(); i++) {
             MutationResult.Refusal refused = results.get(i).refusal();
-            if (refused != null && isReserved(state, refused.reason())) {
-                continue;
-            }
             tried = tried.next(context, mutationOf(steps.get(i)),
                     refused == null && !(mutationOf(steps.get(i)) instanceof Mutation.RemoveSubtree)
                             ? results.get(i).entry().inode()

@@ -43,10 +43,22 @@ public final class ModelFs {
     }
 
     /** Limits of a scope, 0 for none. */
-    public record Limit(long bytes, long inodes) {}
+    public record Limit(long bytes, long inodes) {
+        /** Returns whether usage grows to more than the limit leaves beside the reserved room. */
+        boolean rejects(Used before, Used after, Used reserved) {
+            return (bytes > 0 && after.bytes > before.bytes && after.bytes + reserved.bytes > bytes)
+                    || (inodes > 0 && after.inodes > before.inodes && after.inodes + reserved.inodes > inodes);
+        }
+    }
 
     /** What is charged in a scope. */
-    public record Used(long bytes, long inodes) {}
+    public record Used(long bytes, long inodes) {
+        static final Used NONE = new Used(0, 0);
+
+        Used plus(Used more) {
+            return new Used(bytes + more.bytes, inodes + more.inodes);
+        }
+    }
 
     private static final long MAX_LINKS = 65_000;
 
@@ -57,6 +69,8 @@ public final class ModelFs {
     private long unseen;
     /** What the change under way replaced: nodes as they were, null for those it made. Null when nobody wants to undo it. */
     private TreeMap<Long, ModelNode> undo;
+    /** The room that running restores have reserved, by scope. It counts as used. */
+    Map<Long, Used> reserved = Map.of();
     /** What is charged in each scope with a quota; null when it has to be counted again. */
     private TreeMap<Long, Used> counted;
 
@@ -80,6 +94,7 @@ public final class ModelFs {
         ModelFs copy = new ModelFs();
         nodes.forEach((inode, node) -> copy.nodes.put(inode, node.copy()));
         copy.quotas.putAll(quotas);
+        copy.reserved = reserved;
         copy.unseen = unseen;
         copy.open = open.copy();
         return copy;
@@ -254,6 +269,11 @@ public final class ModelFs {
         if (ModelNode.changesTrashEntry(nodes, mutation)) {
             return Outcome.no(Reason.NOT_PERMITTED);
         }
+        return applyInTrashToo(mutation, nowNs, number);
+    }
+
+    /** As {@link #apply}, without the rules of the trash. */
+    Outcome applyInTrashToo(Mutation mutation, long nowNs, LongSupplier number) {
         TreeMap<Long, Limit> limits = new TreeMap<>(quotas);
         TreeMap<Long, Used> before = quotas.isEmpty() ? null : counted();
         undo = quotas.isEmpty() ? null : new TreeMap<>();
@@ -328,16 +348,8 @@ public final class ModelFs {
     }
 
     private boolean exceedsQuota(TreeMap<Long, Used> before) {
-        return quotas.entrySet().stream().anyMatch(quota -> {
-            Used was = before.get(quota.getKey());
-            Used is = counted().get(quota.getKey());
-            return exceeds(was.bytes, is.bytes, quota.getValue().bytes)
-                    || exceeds(was.inodes, is.inodes, quota.getValue().inodes);
-        });
-    }
-
-    private static boolean exceeds(long was, long is, long limit) {
-        return limit > 0 && is > was && is > limit;
+        return quotas.entrySet().stream().anyMatch(quota -> quota.getValue().rejects(before.get(quota.getKey()),
+                counted().get(quota.getKey()), reserved.getOrDefault(quota.getKey(), Used.NONE)));
     }
 
     private ModelNode child(long parent, FileName name) {

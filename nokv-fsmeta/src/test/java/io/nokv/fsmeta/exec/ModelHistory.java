@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -22,6 +23,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.ReservationRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.View;
@@ -65,6 +67,11 @@ final class ModelHistory {
 
         Call(String what) {
             this.what = what;
+        }
+
+        /** Returns whether the server has given up after all its attempts. */
+        boolean exhaustedAttempts() {
+            return answer == Reason.CONFLICT && message.endsWith(" attempts");
         }
 
         @Override
@@ -150,6 +157,7 @@ final class ModelHistory {
                 }
             }
         }
+        assertEquals(Map.of(), at(Long.MAX_VALUE).fs.reserved, "a reservation outlives its restore");
         for (Call call : calls) {
             assertTrue(call.version == 0 || states.containsKey(call.version), () -> "no commit of " + call);
             assertTrue(call.witness == null || during(call).stream().anyMatch(call.witness),
@@ -170,10 +178,14 @@ final class ModelHistory {
             call.effect.accept(state, commit);
         }
         if (commit.writes(RowKey.Reservation.class)) {
-            byte[] prefix = Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.RESERVATION);
-            try (View.Rows rows = recorder.viewAt(commit.version()).scan(prefix, Bytes.prefixEnd(prefix), false)) {
-                state.hasReservation = rows.next();
-            }
+            assertTrue(call == null || call.what.startsWith("RestoreSubtree"), "only a restore reserves quota");
+            state.fs.reserved = reservedAt(commit.version());
+        }
+        if (call == null || !call.what.startsWith("SetQuota")) {
+            long trashEntries = commit.events().stream()
+                    .filter(event -> event.kind() == WatchEvent.Kind.CREATED && Inodes.isTrash(event.directory()))
+                    .count();
+            assertEquals(List.of(), state.exceededSince(before, trashEntries), "the scopes that exceed their limits");
         }
         states.put(commit.version(), state);
         for (Entry doomed : before.fs.walk(Inodes.RECLAIMED)) {
@@ -183,6 +195,19 @@ final class ModelHistory {
         assertTrue(state.fs.nodes.values().stream().flatMap(node -> node.children.keySet().stream())
                 .noneMatch(name -> name.toString().startsWith(".restore-")), "a temporary name is committed");
         compare(state, commit.version());
+    }
+
+    /** Returns the amounts that restores have reserved. They depend on a restore's batches, which the model does not plan. */
+    private Map<Long, ModelFs.Used> reservedAt(long version) {
+        Map<Long, ModelFs.Used> reserved = new TreeMap<>();
+        byte[] prefix = Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.RESERVATION);
+        try (View.Rows rows = recorder.viewAt(version).scan(prefix, Bytes.prefixEnd(prefix), false)) {
+            while (rows.next()) {
+                ReservationRecord.decode(rows.value()).scopes().forEach((scope, amount) -> reserved.merge(scope,
+                        new ModelFs.Used(amount.bytes(), amount.inodes()), ModelFs.Used::plus));
+            }
+        }
+        return reserved;
     }
 
     /** Sessions expire, the files of ended ones are closed, and what was removed for good goes. */
@@ -222,7 +247,7 @@ final class ModelHistory {
     }
 
     private static void force(ModelState state, Mutation mutation, long number) {
-        assertNull(state.apply(null, mutation, number, true).refused(), mutation::toString);
+        assertNull(state.apply(null, mutation, number, ModelState.Rules.NONE).refused(), mutation::toString);
     }
 
     /** Repeats a step of a copy or a restoration from what it tells watchers: every change in it must be possible, and within its fence. */

@@ -60,8 +60,7 @@ record ModelPaths(ModelClient client) {
             };
             client.learn(result.entry());
         } else {
-            call.witness = state -> call.answer == Reason.CONFLICT
-                    || (call.answer == Reason.QUOTA_EXCEEDED && state.hasReservation && state.hasQuotas())
+            call.witness = state -> call.exhaustedAttempts()
                     || rejections(state, change, context, call.to).contains(call.answer)
                     || rejections(state, change, context, 0).contains(call.answer);
         }
@@ -228,7 +227,7 @@ record ModelPaths(ModelClient client) {
             Set<Reason> reasons) {
         reasons.addAll(state.objections(context, mutation));
         long number = mutation instanceof Mutation.Create ? numbers.getAsLong() : 0;
-        Reason rejected = state.apply(context.identity(), mutation, number, false).refused();
+        Reason rejected = state.apply(context.identity(), mutation, number, ModelState.Rules.ALL).refused();
         if (rejected != null) {
             reasons.add(rejected);
         }

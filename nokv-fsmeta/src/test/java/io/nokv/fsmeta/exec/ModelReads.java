@@ -8,7 +8,6 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Quota;
-import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -138,7 +137,7 @@ record ModelReads(ModelClient client) {
         });
         call.witness = state -> call.answer == quotas && quotas.stream()
                 .allMatch(quota -> new ModelFs.Used(quota.usedBytes(), quota.usedInodes())
-                        .equals(QuotaScope.isOwner(quota.scope()) ? state.usedByUser() : state.fs.used(quota.scope())));
+                        .equals(state.used(quota.scope())));
     }
 
     /** Whether an index is ready is not in the model. */

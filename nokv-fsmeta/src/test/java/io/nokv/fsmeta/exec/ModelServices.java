@@ -178,6 +178,12 @@ record ModelServices(ModelClient client) {
         }
     }
 
+    /** Sets a limit on the mount, on user 1 or on a directory. For one client only. */
+    void anyQuota() {
+        int dice = client.dice(4);
+        quota(dice == 0 ? ROOT : dice == 1 ? QuotaScope.ofUser(ModelState.LIMITED_UID) : client.directory());
+    }
+
     /** Returns limits that are either arbitrary or leave almost no room. */
     private ModelFs.Limit limit(long scope) {
         List<ModelFs.Limit> limit = new ArrayList<>(List.of(
@@ -280,14 +286,27 @@ record ModelServices(ModelClient client) {
                         .noneMatch(e -> state.fs.lookupRefusal(e.inode(), name) == null),
                 () -> "a partial copy remains of " + call);
         call.witness = state -> call.answer instanceof Reason reason
-                ? isLimited(state, era, reason) || state.copy().fs.apply(create, 0, () -> 1).refused() == reason
+                ? mayBeFenced(state, era, reason)
+                        || (reason == Reason.QUOTA_EXCEEDED && state.lacksRoom(
+                                scope -> scope == ROOT || QuotaScope.isOwner(scope)
+                                        || state.pathUp(parent).contains(scope),
+                                sizeOf(client.history.at(from.readVersion()), from.rootInode())))
+                        || state.copy().fs.apply(create, 0, () -> 1).refused() == reason
                         || state.copy().fs.force(create, 1).refused() == reason
                 : state.pathUp(parent).contains(ROOT);
     }
 
-    private static boolean isLimited(ModelState state, long era, Reason reason) {
-        return reason == Reason.FENCED && (era != 0 || !state.authorities.isEmpty())
-                || reason == Reason.QUOTA_EXCEEDED && state.hasQuotas();
+    private static boolean mayBeFenced(ModelState state, long era, Reason reason) {
+        return reason == Reason.FENCED && (era != 0 || !state.authorities.isEmpty());
+    }
+
+    /** Returns the usage of a tree with its top directory, or none if it does not exist. */
+    private static ModelFs.Used sizeOf(ModelState state, long top) {
+        if (state.fs.directoryRefusal(top) != null) {
+            return ModelFs.Used.NONE;
+        }
+        DiskUsage usage = state.du(top);
+        return new ModelFs.Used(usage.bytes(), usage.files() + usage.directories());
     }
 
     /** @param alone whether no other client calls meanwhile: only then the tree is what it was afterwards */
@@ -315,7 +334,10 @@ record ModelServices(ModelClient client) {
         call.witness = state -> {
             boolean disturbed = !alone || !state.pathUp(top).contains(ROOT);
             return call.answer instanceof Reason reason
-                    ? isLimited(state, era, reason) || disturbed && DISTURBED.contains(reason)
+                    ? mayBeFenced(state, era, reason)
+                            || (reason == Reason.QUOTA_EXCEEDED && state.lacksRoom(_ -> true,
+                                    sizeOf(client.history.at(to.readVersion()), top).plus(sizeOf(state, top))))
+                            || disturbed && DISTURBED.contains(reason)
                     : disturbed || client.history.at(to.readVersion()).contents(top).equals(state.contents(top));
         };
     }

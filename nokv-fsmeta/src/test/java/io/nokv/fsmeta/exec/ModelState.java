@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.exec.session.LockRanges;
@@ -23,10 +24,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /** One mount at one version: a {@link ModelFs} without times, with its sessions, locks, subtree authorities and a quota of one user. */
 final class ModelState {
     static final int LIMITED_UID = 1;
+    private static final long USER_SCOPE = QuotaScope.ofUser(LIMITED_UID);
+
+    /** The rules that {@link #apply} enforces besides those of a file system. */
+    enum Rules {
+        ALL, QUOTAS, NONE
+    }
 
     final ModelFs fs;
     final TreeSet<Long> sessions = new TreeSet<>();
@@ -35,8 +43,6 @@ final class ModelState {
     final TreeMap<Long, Long> tokens = new TreeMap<>();
     final TreeMap<Long, SubtreeAuthority> authorities = new TreeMap<>();
     ModelFs.Limit ofUser = new ModelFs.Limit(0, 0);
-    /** Whether a restore holds a reservation, which counts as used although no entry accounts for it. */
-    boolean hasReservation;
 
     ModelState() {
         this(ModelFs.of(0));
@@ -54,7 +60,6 @@ final class ModelState {
         copy.tokens.putAll(tokens);
         copy.authorities.putAll(authorities);
         copy.ofUser = ofUser;
-        copy.hasReservation = hasReservation;
         return copy;
     }
 
@@ -117,8 +122,38 @@ final class ModelState {
                 below.values().stream().mapToLong(Attributes::size).sum());
     }
 
-    boolean hasQuotas() {
-        return !fs.quotas().isEmpty() || ofUser.bytes() > 0 || ofUser.inodes() > 0;
+    private TreeMap<Long, ModelFs.Limit> limits() {
+        TreeMap<Long, ModelFs.Limit> limits = fs.quotas();
+        limits.put(USER_SCOPE, ofUser);
+        return limits;
+    }
+
+    ModelFs.Used used(long scope) {
+        return QuotaScope.isOwner(scope) ? usedByUser() : fs.used(scope);
+    }
+
+    private ModelFs.Used reserved(long scope) {
+        return fs.reserved.getOrDefault(scope, ModelFs.Used.NONE);
+    }
+
+    /** Returns whether one of the quotas that {@code scopes} accepts has no room for {@code growth}. */
+    boolean lacksRoom(LongPredicate scopes, ModelFs.Used growth) {
+        return limits().entrySet().stream().filter(quota -> scopes.test(quota.getKey())).anyMatch(quota -> quota
+                .getValue().rejects(used(quota.getKey()), used(quota.getKey()).plus(growth), reserved(quota.getKey())));
+    }
+
+    /**
+     * Returns the scopes in which usage and reservations together have grown beyond a limit since {@code before}.
+     *
+     * @param trashEntries the directories that were created directly below the trash; they belong to user 0, and no limit rejects them
+     */
+    List<Long> exceededSince(ModelState before, long trashEntries) {
+        return limits().entrySet().stream().filter(quota -> {
+            long scope = quota.getKey();
+            return quota.getValue().rejects(before.used(scope).plus(before.reserved(scope)),
+                    used(scope).plus(reserved(scope)).plus(new ModelFs.Used(0, scope == ROOT ? -trashEntries : 0)),
+                    ModelFs.Used.NONE);
+        }).map(Map.Entry::getKey).toList();
     }
 
     ModelFs.Used usedByUser() {
@@ -218,15 +253,16 @@ final class ModelState {
      * Makes a change, whatever the {@link #objections} are. After a refusal the state is of no use.
      *
      * @param number of the inode, if one is made
-     * @param forced whether quotas and the trash do not count
      */
-    ModelFs.Outcome apply(Identity who, Mutation asked, long number, boolean forced) {
+    ModelFs.Outcome apply(Identity who, Mutation asked, long number, Rules rules) {
         Mutation mutation = who == null ? asked : new ModelPermissions(fs, who).effective(asked);
         ModelFs.Used before = usedByUser();
-        ModelFs.Outcome outcome = forced ? fs.force(mutation, number) : fs.apply(mutation, 0, () -> number);
-        ModelFs.Used after = usedByUser();
-        if (!forced && (exceeds(before.bytes(), after.bytes(), ofUser.bytes())
-                || exceeds(before.inodes(), after.inodes(), ofUser.inodes()))) {
+        ModelFs.Outcome outcome = switch (rules) {
+            case ALL -> fs.apply(mutation, 0, () -> number);
+            case QUOTAS -> fs.applyInTrashToo(mutation, 0, () -> number);
+            case NONE -> fs.force(mutation, number);
+        };
+        if (rules != Rules.NONE && ofUser.rejects(before, usedByUser(), reserved(USER_SCOPE))) {
             return ModelFs.Outcome.no(Reason.QUOTA_EXCEEDED);
         }
         if (mutation instanceof Mutation.Close c) {
@@ -235,9 +271,5 @@ final class ModelState {
         }
         authorities.keySet().removeIf(directory -> !pathUp(directory).contains(ROOT));
         return outcome;
-    }
-
-    private static boolean exceeds(long before, long after, long limit) {
-        return limit > 0 && after > before && after > limit;
     }
 }

@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quotas stay exact when several executors change a mount that spans several regions. */
 class SpreadQuotasTest {
@@ -152,6 +154,22 @@ class SpreadQuotasTest {
         }
         fs.unlink(in[2], "first");
         assertEquals(1, fill(in[0], 1));
+    }
+
+    /** The trash directory is exempt from limits. It takes the last inode after the create has been admitted. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aCreateThatATrashDirectoryOvertakesDoesNotExceedTheLimit(int regionOfRemoval) {
+        giveAllRegionsAnAllowance();
+        long limit = used(ROOT).inodes() + 1;
+        fs.namespace().setQuota(MOUNT, ROOT, 0, limit);
+        // The region of the create now holds the last inode as its allowance.
+        fs.file(in[0], "refill", 0);
+        fs.unlink(in[0], "refill");
+        ((MeanwhileRunner) fs.runner).beforeNextCommit(
+                () -> fs.apply(new Mutation.RemoveSubtree(MOUNT, in[regionOfRemoval], FileName.of("first"))));
+        assertFalse(fits(in[0], 0));
+        assertEquals(limit, used(ROOT).inodes());
     }
 
     @Test
