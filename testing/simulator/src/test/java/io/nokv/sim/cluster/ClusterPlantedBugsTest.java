@@ -11,6 +11,7 @@ import io.nokv.testing.Tier;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +42,7 @@ class ClusterPlantedBugsTest {
             MOVES_REMOVE_FIRST;            NAMESPACE; the completeness of voters
             EMPTY_STORES_VOTE;             MEMBERS; state-machine safety|election safety|committed entries stay
             GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
+            FORMER_LEADERS_ARE_NOT_FENCED; KEYS; the finality of a failure|the finality of reads|isolation
             ANSWERS_BEFORE_APPLIED;        KEYS; the finality of reads|durability|isolation
             """)
     void isFound(PlantedBug bug, Scenario scenario, String rules) {
@@ -65,5 +67,13 @@ class ClusterPlantedBugsTest {
             }
         });
         assertTrue(found[0], bug + " is not found in " + runs[0] + " runs");
+    }
+
+    /** Without this, the stalls alone could account for finding FORMER_LEADERS_ARE_NOT_FENCED. */
+    @Test
+    void stalledProposalsAloneBreakNoRule() {
+        Seeds.run(ClusterPlantedBugsTest.class, "stalledProposalsAloneBreakNoRule", Tier.size(1, 5),
+                (seed, replay) -> new ClusterStory(new World(seed, replay), Scenario.KEYS, PlantedBug.PROPOSALS_STALL,
+                        null).run());
     }
 }

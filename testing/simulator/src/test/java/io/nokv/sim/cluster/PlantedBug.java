@@ -19,6 +19,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyReader;
@@ -265,26 +266,51 @@ enum PlantedBug {
             return true;
         }
     },
-    /** One batch in a burst is rejected, and those after it are applied. */
-    GAPS_ARE_APPLIED {
+    /** No bug, but the fault that the next one needs: a proposal stalls until its leader has given up and a new leadership has begun. */
+    PROPOSALS_STALL {
+        @Override
+        Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+                throws ReflectiveOperationException {
+            if (!isBatch(method, arguments) || numberOf((byte[]) arguments[1]) != BETWEEN_STALLS) {
+                return method.invoke(store, arguments);
+            }
+            scheduler.after(STALL_NANOS, "stalled proposal", () -> {
+                var _ = store.propose((RegionHeader) arguments[0], (byte[]) arguments[1]);
+            });
+            return scheduler.completed(new ProposalOutcome.Unknown("the proposal has stalled"));
+        }
+    },
+    /**
+     * The batches of former leaderships are applied like all others. Raft alone orders them before the next leadership, unless a proposal stalls in
+     * a store that leads again.
+     */
+    FORMER_LEADERS_ARE_NOT_FENCED {
         @Override
         Applier applier(Applier right) {
-            return new Renumbered(right);
+            return new Renumbered(right, true);
         }
 
         @Override
         Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
                 throws ReflectiveOperationException {
-            if (isBatch(method, arguments)) {
-                ByteReader in = new ByteReader((byte[]) arguments[1]);
-                in.u8();
-                in.u64();
-                if (in.varint() % BETWEEN_REJECTIONS == 0) {
-                    Promise<ProposalOutcome> late = scheduler.promise();
-                    scheduler.after(5 * SimulatedCluster.MILLI, "rejection",
-                            () -> late.complete(new ProposalOutcome.Refused(new RegionRefusal.NotLeader(1, 0))));
-                    return late;
-                }
+            return PROPOSALS_STALL.call(store, scheduler, method, arguments);
+        }
+    },
+    /** One batch in a burst is rejected, and those after it are applied. */
+    GAPS_ARE_APPLIED {
+        @Override
+        Applier applier(Applier right) {
+            return new Renumbered(right, false);
+        }
+
+        @Override
+        Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+                throws ReflectiveOperationException {
+            if (isBatch(method, arguments) && numberOf((byte[]) arguments[1]) % BETWEEN_REJECTIONS == 0) {
+                Promise<ProposalOutcome> late = scheduler.promise();
+                scheduler.after(5 * SimulatedCluster.MILLI, "rejection",
+                        () -> late.complete(new ProposalOutcome.Refused(new RegionRefusal.NotLeader(1, 0))));
+                return late;
             }
             return method.invoke(store, arguments);
         }
@@ -301,6 +327,8 @@ enum PlantedBug {
 
     private static final int BATCH = 2;
     private static final int BETWEEN_REJECTIONS = 10;
+    private static final int BETWEEN_STALLS = 25;
+    private static final long STALL_NANOS = 1_000 * SimulatedCluster.MILLI;
     private static final byte SUCCESS = 0;
     private static final byte ROLLED_BACK = 1;
     private static final byte RUNNING = 2;
@@ -343,6 +371,13 @@ enum PlantedBug {
         return method.getName().equals("propose") && ((byte[]) arguments[1])[0] == BATCH;
     }
 
+    private static long numberOf(byte[] batch) {
+        ByteReader in = new ByteReader(batch);
+        in.u8();
+        in.u64();
+        return in.varint();
+    }
+
     private static byte[] withLastLong(byte[] bytes, long value) {
         return new ByteWriter().raw(Arrays.copyOf(bytes, bytes.length - Long.BYTES)).u64(value).toBytes();
     }
@@ -355,8 +390,8 @@ enum PlantedBug {
         });
     }
 
-    /** Gives every batch of the current leader the next number. */
-    private record Renumbered(Applier right) implements Applier {
+    /** Gives every batch the next number, and with {@code ofFormerLeaders} also the current leader's token. */
+    private record Renumbered(Applier right, boolean ofFormerLeaders) implements Applier {
         @Override
         public Set<Family> families() {
             return right.families();
@@ -368,7 +403,7 @@ enum PlantedBug {
             byte[] stored = reader.get(Family.DEFAULT,
                     new ByteWriter().raw(region.range().from()).u8(0).u8(0).toBytes());
             if (command[0] != BATCH || stored == null
-                    || !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES)) {
+                    || (!ofFormerLeaders && !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES))) {
                 return right.apply(region, term, index, command, into, reader);
             }
             ByteReader present = new ByteReader(stored);
