@@ -185,6 +185,12 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             if (locks != null) {
                 locks.releaseSince(marks.get(mark).locks);
             }
+            try {
+                rebase.afterRollback();
+            } catch (NamespaceException | NokvException _) {
+                // A rollback must not fail. The commit tries the merge again, and reports why it is impossible.
+                undo(mark);
+            }
             return null;
         });
     }

@@ -172,7 +172,8 @@ class ConcurrentModelTest {
                 new Watcher(client.namespace, made.get(1).entry().inode(), true));
     }
 
-    private static void work(ModelClient client, Consumer<ModelClient> mix, int calls, CountDownLatch working, CountDownLatch faults) {
+    private static void work(ModelClient client, Consumer<ModelClient> mix, int calls, CountDownLatch working,
+            CountDownLatch faults) {
         try {
             for (int i = 0; i < calls; i++) {
                 if (faults.getCount() > 0) {

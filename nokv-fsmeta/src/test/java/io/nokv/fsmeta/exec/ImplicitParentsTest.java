@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -124,7 +123,7 @@ class ImplicitParentsTest {
         fs.namespace().columnIndexes().create(MOUNT, "times", "files",
                 List.of(new ColumnIndex.Key(IndexedColumn.MTIME, false)));
         fs.node(0).awaitIndexes();
-        Map<String, Long> files = new ConcurrentHashMap<>();
+        Map<String, Long> files = new TreeMap<>();
         try (Namespace.Watch watch = fs.namespace().watchSubtree(MOUNT, ROOT, 0)) {
             for (int worker = 0; worker < WORKERS; worker++) {
                 NamespaceTxn txn = begin();
@@ -209,7 +208,11 @@ class ImplicitParentsTest {
         insert(txn, "out/a", "undone");
         assertEquals(Set.of("/out", "/out/a", "/out/a/first", "/out/a/kept", "/out/a/undone"), tree(txn).keySet());
         txn.rollbackTo(savepoint);
+        assertEquals(Set.of("/out", "/out/a", "/out/a/first", "/out/a/kept"), tree(txn).keySet());
         insert(txn, "out/b", "later");
+        int unchanged = txn.mark();
+        txn.apply(new Mutation.SetAttr(MOUNT, directory(txn, "out/b"), 0700, null, null, null, null, null, null));
+        txn.rollbackTo(unchanged);
         commit("out/b", "second");
         txn.commit();
         assertPaths("/out", "/out/a", "/out/a/first", "/out/a/kept", "/out/b", "/out/b/later", "/out/b/second");
@@ -250,7 +253,8 @@ class ImplicitParentsTest {
         fs = deployment.open();
         assertConflict(txn -> insert(txn, "same/deep", "f"), () -> commit("same/deep", "f"));
         assertConflict(txn -> insert(txn, "file", "f"), () -> fs.file(ROOT, "file"));
-        assertConflict(txn -> txn.apply(new Mutation.Create(MOUNT, ROOT, FileName.of("named"), NewInode.directory(0755))),
+        assertConflict(
+                txn -> txn.apply(new Mutation.Create(MOUNT, ROOT, FileName.of("named"), NewInode.directory(0755))),
                 () -> commit("named", "other"));
         assertConflict(txn -> txn.apply(new Mutation.SetXattr(MOUNT, directory(txn, "tagged"), XattrName.of("user.a"),
                 new byte[1], Mutation.XattrMode.ANY)), () -> commit("tagged", "other"));

@@ -226,7 +226,8 @@ record ModelChanges(ModelClient client) {
             Set<Reason> found = state.objections(context, mutation);
             ModelState after = state.copy();
             Stream.of(after.apply(context.identity(), mutation, number, Rules.ALL).refused(),
-                    state.copy().apply(context.identity(), mutation, number, Rules.NONE).refused()).filter(Objects::nonNull)
+                    state.copy().apply(context.identity(), mutation, number, Rules.NONE).refused())
+                    .filter(Objects::nonNull)
                     .forEach(found::add);
             return new Tried(found.isEmpty() ? after : state, found);
         }

@@ -200,7 +200,7 @@ class QuotaChangesTest {
             }
             return null;
         });
-        assertEquals(workers * rounds, fs.namespace().quota(MOUNT, limited).usedInodes());
+        assertEquals((long) workers * rounds, fs.namespace().quota(MOUNT, limited).usedInodes());
     }
 
     @Test

@@ -44,11 +44,15 @@ final class EntryPlanner {
      * @param cause the entry that an error is attributed to, or null
      */
     void createDirectory(Directory directory, @Nullable PathEntry cause) {
+        batch.create(directory, creationOf(directory), cause);
+    }
+
+    /** Returns the step that creates a directory, and notes that its parent changes. */
+    Mutation.Create creationOf(Directory directory) {
         Directory parent = requireNonNull(directory.parent);
         NewInode inode = directory.entry == null ? NewInode.directory(0755) : directory.entry.newInode(nowNs);
-        batch.create(directory, new Mutation.Create(mount, parent.inode, TreePaths.lastName(directory.path), inode),
-                cause);
         parent.changed = true;
+        return new Mutation.Create(mount, parent.inode, TreePaths.lastName(directory.path), inode);
     }
 
     /** Completes a new directory whose entries are all planned. */

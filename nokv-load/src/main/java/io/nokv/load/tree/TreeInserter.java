@@ -143,8 +143,24 @@ public final class TreeInserter implements Consumer<PathEntry> {
         Directory directory = new Directory(open.element(), path);
         directory.entry = entry;
         directory.empty = true;
-        planner.createDirectory(directory, cause);
+        if (entry == null) {
+            createParent(directory, cause);
+        } else {
+            planner.createDirectory(directory, cause);
+        }
         open.push(directory);
+    }
+
+    /** Creates a directory that a concurrent transaction may create too. */
+    private void createParent(Directory directory, PathEntry cause) {
+        if (open.element().inode < 0) {
+            planner.batch.commit();
+        }
+        try {
+            directory.inode = txn.createParent(planner.creationOf(directory)).entry().inode();
+        } catch (NamespaceException e) {
+            throw StepBatch.at(source, cause, e);
+        }
     }
 
     private void closeDirectory() {

@@ -1,5 +1,6 @@
 package io.nokv.sql.change;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -14,9 +15,7 @@ import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.expr.Casts;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The directories that one statement writes paths into. Missing ones are created, as by {@code mkdir -p}. Symlinks are not followed. */
@@ -24,10 +23,11 @@ final class ParentDirectories {
     /** The place of an entry. */
     record Target(long parent, FileName name) {}
 
-    private static final int MAX_CACHED = 32_768;
+    private static final int CACHE_BYTES = 4 << 20;
 
     private final Portions portions;
-    private final Map<NamespacePath, Long> known = new HashMap<>();
+    private final BoundedCache<NamespacePath, Long> known = new BoundedCache<>(CACHE_BYTES,
+            (path, _) -> 80 + path.path().length());
 
     ParentDirectories(Portions portions) {
         this.portions = portions;
@@ -76,9 +76,6 @@ final class ParentDirectories {
                 throw SqlState.NOT_A_DIRECTORY.failure("not a directory: " + path);
             }
             inode = entry.inode();
-            if (known.size() == MAX_CACHED) {
-                known.clear();
-            }
             known.put(path, inode);
         }
         return inode;

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * transaction commits a directory of the same name first, this one moves its entries into that directory and drops its own. The entries keep their
  * inode numbers and times.
  *
- * <p>A merge consists of ordinary writes, so a rollback to a savepoint undoes it. The sets here have no undo records; each use checks them against the
- * transaction's writes. Not thread-safe.
+ * <p>A merge consists of ordinary writes, so a rollback to a savepoint undoes it. A rollback removes nothing from the sets here; each use checks them
+ * against the transaction's writes. Not thread-safe.
  */
 final class ImplicitParents {
     /** Further directories are not merged. */
@@ -51,6 +51,9 @@ final class ImplicitParents {
     private static final int FEW = 128;
     private static final int BATCH = 256;
 
+    /** An implicit directory that the client has changed, with the transaction's mark after that change. */
+    private record Changed(long directory, boolean wasExposed, int mark) {}
+
     private final MountChanges m;
     /** The implicit directories that the transaction has not changed itself. */
     private final Set<Long> directories = new HashSet<>();
@@ -58,6 +61,10 @@ final class ImplicitParents {
     private final Set<Long> exposed = new LinkedHashSet<>();
     /** The committed directory into which each implicit one was merged. */
     private final Map<Long, Long> merged = new HashMap<>();
+    /** The directories that have left {@link #directories}, oldest first. */
+    private final List<Changed> changed = new ArrayList<>(0);
+    /** The transaction's mark after the last merge, or 0. */
+    private int mergedAt;
     private @Nullable Identity creator;
 
     ImplicitParents(MountChanges m) {
@@ -89,9 +96,30 @@ final class ImplicitParents {
     /** Excludes a directory from merging, because a merge would lose the client's change of it. */
     void changed(long inode) {
         if (directories.remove(inode)) {
-            exposed.remove(inode);
+            changed.add(new Changed(inode, exposed.remove(inode), m.txn.mark()));
             merged.remove(inode);
         }
+    }
+
+    /** Lets the directories merge again whose changes have been rolled back. */
+    void rolledBack() {
+        while (!changed.isEmpty() && changed.getLast().mark > m.txn.mark()) {
+            Changed undone = changed.removeLast();
+            directories.add(undone.directory);
+            if (undone.wasExposed) {
+                exposed.add(undone.directory);
+            }
+        }
+    }
+
+    /** Returns whether a rollback has undone a merge. Call it before the next write. */
+    boolean hasUndoneMerge() {
+        return mergedAt > m.txn.mark();
+    }
+
+    /** Notes that all collisions up to the transaction's version are merged. */
+    void settled() {
+        mergedAt = merged.isEmpty() ? 0 : m.txn.mark();
     }
 
     boolean isEmpty() {

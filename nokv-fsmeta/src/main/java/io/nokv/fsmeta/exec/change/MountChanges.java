@@ -348,6 +348,7 @@ public final class MountChanges {
 
     /** Forgets what was derived from writes that are gone. */
     void rolledBack() {
+        parents.rolledBack();
         state = null;
         quotas = null;
     }

@@ -44,6 +44,15 @@ public final class Rebase {
         }
     }
 
+    /** Merges directories again after a rollback has undone their merge, so that the transaction does not hide the committed ones. */
+    public void afterRollback() {
+        if (changes.mounts().stream().anyMatch(m -> m.parents.hasUndoneMerge())) {
+            List<Runnable> merges = new ArrayList<>();
+            detachParents(changes.shared.runner.viewAt(txn.version()), true, merges);
+            run(merges);
+        }
+    }
+
     /**
      * Undoes a failed attempt to commit, and moves to the latest version for the next attempt.
      *
@@ -124,7 +133,14 @@ public final class Rebase {
         }
         changes.usage.advanced();
         changes.mounts().forEach(MountChanges::advanced);
-        afterwards.forEach(Runnable::run);
+        run(afterwards);
+    }
+
+    private void run(List<Runnable> steps) {
+        if (!steps.isEmpty()) {
+            steps.forEach(Runnable::run);
+            changes.mounts().forEach(m -> m.parents.settled());
+        }
     }
 
     private byte @Nullable [] advanceTo(Txn newer) {

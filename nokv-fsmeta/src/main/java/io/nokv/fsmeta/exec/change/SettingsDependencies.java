@@ -103,7 +103,8 @@ final class SettingsDependencies {
         }
         scopes.removeIf(QuotaScope::isOwner);
         added.retainAll(scopes);
-        Set<Long> authorities = new TreeSet<>(now.record().authorities().stream().map(SubtreeAuthority::directory).toList());
+        Set<Long> authorities = new TreeSet<>(
+                now.record().authorities().stream().map(SubtreeAuthority::directory).toList());
         boolean moved = (!scopes.isEmpty() || !authorities.isEmpty())
                 && shared.runner.commitLog().lastChange(Topic.MOVES.of(m.mount)) > m.txn.version();
         if (moved && overflowed) {

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.standalone.PostgresDeployment;
 import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.server.standalone.StoreServer;
+import io.nokv.server.supervisor.ServerSupervisor;
+import io.nokv.server.supervisor.Servers;
 import io.nokv.testing.Tier;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -79,10 +81,11 @@ final class ConcurrentWritersTest {
         String json = "{\"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\", \"active\": true}}";
         NokvConfig config = ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), json), directory)
                 .withPorts(null, 0, 0, 0).withPostgresPort(0);
-        try (StoreServer one = StoreServer.start(Files.createDirectory(directory.resolve("one")), config);
-                StoreServer two = StoreServer.start(Files.createDirectory(directory.resolve("two")), config)) {
-            for (StoreServer server : List.of(one, two)) {
-                add(server.serving().join().jdbcAddress(), server.serving().join().postgresAddress());
+        try (ServerSupervisor one = PostgresDeployment.start(Files.createDirectory(directory.resolve("one")), config);
+                ServerSupervisor two = PostgresDeployment.start(Files.createDirectory(directory.resolve("two")),
+                        config)) {
+            for (ServerSupervisor server : List.of(one, two)) {
+                add(Servers.serving(server).addresses().jdbc(), server.addresses().postgres());
             }
             check();
         }

@@ -39,6 +39,7 @@ final class History {
 
     void commit(Transaction transaction) {
         version++;
+        transaction.mergeInto(latest);
         transaction.overlay(latest);
         transaction.facts().forEach(fact -> versions.put(fact, version));
     }

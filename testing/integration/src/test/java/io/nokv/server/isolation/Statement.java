@@ -81,7 +81,9 @@ record Statement(String sql, List<Object> parameters, Selector selector, boolean
     static String newPath(Random random, Tree tree) {
         List<String> directories = Stream.concat(Stream.of(""),
                 tree.sorted().stream().filter(Node::isDirectory).map(tree::path)).toList();
-        return directories.get(random.nextInt(directories.size())) + (random.nextInt(8) == 0 ? "/a/" : "/")
+        // Concurrent transactions often pick the same missing parent at the root.
+        return (random.nextInt(6) == 0 ? "/new" : directories.get(random.nextInt(directories.size())))
+                + (random.nextInt(8) == 0 ? "/a/" : "/")
                 + (char) ('a' + random.nextInt(5));
     }
 
@@ -103,7 +105,7 @@ record Statement(String sql, List<Object> parameters, Selector selector, boolean
             Node directory = txn.view().find(new Node.Place(parent, names[i])).orElse(null);
             if (directory == null) {
                 directory = new Node(txn.newId(), parent, names[i], true, 0, 0, DIRECTORY_MODE, "");
-                txn.place(directory);
+                txn.placeParent(directory);
             } else if (!directory.isDirectory()) {
                 throw new Rejected("NSNDR");
             }

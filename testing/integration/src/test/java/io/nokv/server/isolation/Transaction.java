@@ -36,6 +36,8 @@ final class Transaction {
     private final Set<Fact> facts = new HashSet<>();
     /** The directories on the paths that the transaction has used. */
     private final Set<Integer> paths = new HashSet<>();
+    /** The missing parents that the transaction has created, and has not changed since. */
+    private final Set<Integer> implicit = new HashSet<>();
     /** Whether the transaction has advanced past a possible conflict. */
     private boolean isDoubtful;
 
@@ -59,6 +61,8 @@ final class Transaction {
         copy.facts.addAll(savepoint.facts);
         copy.paths.addAll(savepoint.paths);
         copy.locks.addAll(savepoint.locks);
+        copy.implicit.addAll(savepoint.implicit);
+        copy.paths.addAll(copy.mergeInto(snapshot));
         return copy;
     }
 
@@ -85,6 +89,7 @@ final class Transaction {
     }
 
     void write(Node node) {
+        implicit.remove(node.id());
         writes.put(node.id(), Optional.of(node));
         facts.add(new Fact(Event.WRITTEN, node.id()));
     }
@@ -96,7 +101,47 @@ final class Transaction {
         facts.add(new Fact(Event.ENTRY_CREATED, node.parent()));
     }
 
+    void placeParent(Node directory) {
+        place(directory);
+        implicit.add(directory.id());
+    }
+
+    /** Merges the missing parents into the directories that {@code committed} has in their places, and returns those. */
+    Set<Integer> mergeInto(Tree committed) {
+        Set<Integer> targets = new HashSet<>();
+        for (int id : implicit.stream().sorted().toList()) {
+            Node own = writes.get(id).orElseThrow();
+            otherAt(committed, own.place()).filter(Node::isDirectory).ifPresent(target -> {
+                merge(own, target.id());
+                targets.add(target.id());
+            });
+        }
+        return targets;
+    }
+
+    /** Returns the committed node in a place, unless this transaction has written it. */
+    private Optional<Node> otherAt(Tree committed, Node.Place place) {
+        return committed.find(place).filter(node -> !writes.containsKey(node.id()));
+    }
+
+    private void merge(Node own, int target) {
+        implicit.remove(own.id());
+        writes.remove(own.id());
+        paths.remove(own.id());
+        writes.replaceAll((_, written) -> written
+                .map(node -> node.parent() == own.id() ? node.at(new Node.Place(target, node.name())) : node));
+        facts.remove(new Fact(Event.NAME_CREATED, own.place()));
+        for (Fact fact : List.copyOf(facts)) {
+            if (fact.subject() instanceof Node.Place place && place.parent() == own.id()) {
+                facts.remove(fact);
+                facts.add(new Fact(fact.event(), new Node.Place(target, place.name())));
+            }
+        }
+        facts.add(new Fact(Event.ENTRY_CREATED, target));
+    }
+
     void delete(Node node) {
+        implicit.remove(node.id());
         writes.put(node.id(), Optional.empty());
         facts.add(new Fact(Event.WRITTEN, node.id()));
     }
@@ -132,6 +177,22 @@ final class Transaction {
 
     /** Returns whether the transaction conflicts with the commits since its version. */
     Conflict conflict() {
+        Transaction merged = copy();
+        Set<Integer> targets = merged.mergeInto(history.latest);
+        Conflict conflict = merged.conflictOfMerged();
+        for (Fact fact : merged.facts) {
+            if (fact.subject() instanceof Node.Place name && targets.contains(name.parent())
+                    && merged.otherAt(history.latest, name).isPresent()) {
+                if (merged.writes.values().stream().flatMap(Optional::stream).anyMatch(n -> n.place().equals(name))) {
+                    return Conflict.CERTAIN;
+                }
+                conflict = conflict == Conflict.NONE ? Conflict.POSSIBLE : conflict;
+            }
+        }
+        return conflict;
+    }
+
+    private Conflict conflictOfMerged() {
         List<Node.Place> names = facts.stream().filter(fact -> fact.event() == Event.NAME_CREATED)
                 .map(fact -> (Node.Place) fact.subject()).toList();
         Tree view = view();
@@ -155,6 +216,7 @@ final class Transaction {
             isDoubtful = conflict == Conflict.POSSIBLE;
             version = history.version();
             snapshot = history.latest.copy();
+            paths.addAll(mergeInto(snapshot));
         }
         return conflict;
     }
