@@ -2,6 +2,7 @@ package io.nokv.load.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,9 @@ final class DelimitedRows implements RowSource {
                 && columns.subList(0, HDFS_COLUMNS.size()).equals(HDFS_COLUMNS);
         this.format = hdfs
                 ? InputFormat.HDFS
-                : options.format() == InputFormat.AUTO ? InputFormat.CSV : options.format();
+                : !options.format().needsDetection()
+                        ? options.format()
+                        : delimiter == '\t' ? InputFormat.TSV : InputFormat.CSV;
         InputOptions effective = options;
         if (options.spaces() == InputOptions.Spaces.REJECT) {
             // A program does not pad its output. A padded header shows that the whole file is padded.
@@ -100,10 +103,26 @@ final class DelimitedRows implements RowSource {
         if (count == columns.size()) {
             return row;
         }
+        if (format == InputFormat.HDFS && delimiter != ',' && count > columns.size()) {
+            return withJoinedPath(row, row.values().size() - columns.size() + 1);
+        }
         return Row.malformed(row.line(), "expected " + columns.size() + " columns, but found " + count
                 + (count < columns.size()
                         ? "; column \"" + columns.get(count) + "\" is missing"
                         : "; put quotes around a value that contains the delimiter"));
+    }
+
+    /** Restores a path that contains the delimiter. The tool quotes a path only if it would need quotes between commas. */
+    private Row withJoinedPath(Row row, int pieces) {
+        ByteArrayOutputStream path = new ByteArrayOutputStream();
+        for (int i = 0; i < pieces; i++) {
+            Object piece = row.get(i);
+            path.writeBytes(i == 0 ? new byte[0] : new byte[]{delimiter});
+            path.writeBytes(piece == null ? new byte[0] : Cells.bytes(piece));
+        }
+        List<@Nullable Object> values = new ArrayList<>(row.values().subList(pieces - 1, row.values().size()));
+        values.set(0, path.toByteArray());
+        return new Row(row.line(), values);
     }
 
     private boolean repeatsHeader(Row row) {

@@ -9,6 +9,7 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -65,11 +66,13 @@ public final class InputFile implements AutoCloseable {
         return new String(bytes, ISO_8859_1);
     }
 
-    /** Returns whether the file is the manifest of an S3 Inventory. */
+    /** Returns whether the file is the manifest of an inventory of S3, GCS or Azure. */
     public boolean isInventoryManifest() {
-        return start.replace("\u00EF\u00BB\u00BF", "").stripLeading().startsWith("{")
-                && start.contains("\"sourceBucket\"")
-                && (start.contains("\"fileFormat\"") || start.contains("\"files\""));
+        String text = start.replace("\0", "").replaceFirst("^[\u00EF\u00BB\u00BF\u00FE\u00FF]*\\s*", "");
+        return text.startsWith("{") && (text.contains("\"report_shards_file_names\"")
+                || (text.contains("\"sourceBucket\"")
+                        && (text.contains("\"fileFormat\"") || text.contains("\"files\"")))
+                || (text.contains("\"destinationContainer\"") && text.contains("\"files\"")));
     }
 
     public boolean isParquet() {
@@ -93,7 +96,7 @@ public final class InputFile implements AutoCloseable {
             InputFormat format = options.format();
             boolean parquet = isParquet();
             if (format == InputFormat.PARQUET
-                    || (parquet && (format == InputFormat.AUTO || format == InputFormat.S3_INVENTORY))) {
+                    || (parquet && (format.needsDetection() || format == InputFormat.S3_INVENTORY))) {
                 if (file == null || compressed) {
                     spooled = scratch.copy(in);
                     rows = new ParquetRows(spooled);
@@ -117,16 +120,27 @@ public final class InputFile implements AutoCloseable {
         }
     }
 
-    private static RowSource text(TextLines lines, String name, InputOptions given, KnownColumns known) {
+    private static RowSource text(TextLines lines, String name, InputOptions given, KnownColumns known)
+            throws IOException {
         InputFormat format = given.format();
         InputOptions options = format == InputFormat.HDFS ? DelimitedRows.forHdfs(lines, given) : given;
         String printf = options.printf();
-        boolean detect = format == InputFormat.AUTO && options.delimiter() == null;
+        boolean detect = format.needsDetection() && options.delimiter() == null;
         if (printf != null) {
             return new FindRows(lines, printf);
         }
+        if (format == InputFormat.JSON || (detect && JsonArrayRows.matches(lines))) {
+            return new JsonArrayRows(lines, options);
+        }
         if (format == InputFormat.JSONL || (detect && JSON_START.matcher(lines.start()).lookingAt())) {
             return new JsonRows(lines);
+        }
+        List<String> first = format.isListing() || (detect && options.columns().isEmpty())
+                ? lines.firstLines(ListingRows.SAMPLE_LINES)
+                : List.of();
+        ListingFormat listing = ListingFormat.find(format, first.stream().map(ListingRows::withoutPadding).toList());
+        if (listing != null) {
+            return new ListingRows(lines, listing, options);
         }
         if (format == InputFormat.LIST || (detect && ListRows.isNulTerminated(lines))) {
             return new ListRows(lines, options);
@@ -136,7 +150,10 @@ public final class InputFile implements AutoCloseable {
                     + " manifest's fileSchema, as in " + options.example("columns", "Bucket,Key,Size"));
         }
         DelimitedLayout layout = DelimitedLayout.detect(lines, options, known,
-                !detect || TABLE_NAME.matcher(name).matches());
+                !detect || format != InputFormat.AUTO || TABLE_NAME.matcher(name).matches());
+        if (detect && (layout == null || (layout.headerLine() == 0 && options.columns().isEmpty()))) {
+            ListRows.requireOneColumn(first, options);
+        }
         return layout == null ? new ListRows(lines, options) : new DelimitedRows(lines, layout, options);
     }
 

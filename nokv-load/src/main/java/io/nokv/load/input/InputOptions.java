@@ -75,6 +75,9 @@ public final class InputOptions {
 
     /** Returns an option with a value as the user writes it. */
     public String example(String option, String value) {
+        if (!sql && option.equals("escaped")) {
+            return value.equals("true") ? "--escaped" : "--no-escaped";
+        }
         return name(option) + " " + (sql || !value.matches("[\\w,.=/:-]+") ? "'" + value + "'" : value);
     }
 
@@ -153,6 +156,11 @@ public final class InputOptions {
     @Nullable
     String printf() {
         return values.get("printf");
+    }
+
+    /** Returns the URL that an inventory's manifest gives for its paths, or an empty string. The user cannot set it. */
+    public String baseUrl() {
+        return values.getOrDefault("base_url", "");
     }
 
     public String stripPrefix() {

@@ -22,6 +22,7 @@ final class JsonErrors {
             Map.entry("Unexpected character (''' ", "names and strings need double quotes"),
             Map.entry("Unexpected character ('}' (code 125)): was expecting double-quote",
                     "a comma must not follow the last field"),
+            Map.entry("Unexpected character (']' (code 93)): expected a", "a comma must not follow the last element"),
             Map.entry("double-quote to start", "expected a field name in double quotes"),
             Map.entry("expecting comma", "expected a comma; a double quote inside a string needs a backslash"),
             Map.entry("expecting a colon", "expected a colon after the field name"),
@@ -46,6 +47,14 @@ final class JsonErrors {
         return "invalid JSON" + place(error.getLocation(), line) + ": " + cause(original);
     }
 
+    /** Describes an error in a document, whose text is not kept. */
+    static String describe(JsonProcessingException error) {
+        if (error instanceof JsonEOFException || error.getOriginalMessage().contains("end-of-input")) {
+            return "invalid JSON: the file ends inside a list or an object, so it may be truncated";
+        }
+        return describe(error, new byte[0]);
+    }
+
     private static String cause(String original) {
         String values = "expected a string in double quotes, a number, a list, an object, true, false or null";
         if (original.startsWith("Unrecognized token") || original.startsWith("Non-standard token")) {
@@ -57,7 +66,7 @@ final class JsonErrors {
 
     /** The parser counts bytes, and the user counts characters. */
     private static String place(JsonLocation location, byte[] line) {
-        if (location == null) {
+        if (location == null || line.length == 0) {
             return "";
         }
         int at = Math.clamp(location.getByteOffset(), 0, line.length);

@@ -9,7 +9,6 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows of a JSON Lines file. Each field name becomes a column when it first occurs. */
 final class JsonRows implements RowSource {
-    private static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+    static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
     private final TextLines lines;
-    private final List<String> columns = new ArrayList<>();
-    private final Map<String, Integer> positions = new HashMap<>();
+    private final ColumnNames columns = new ColumnNames();
 
     JsonRows(TextLines lines) {
         this.lines = lines;
@@ -35,7 +33,12 @@ final class JsonRows implements RowSource {
 
     @Override
     public List<String> columns() {
-        return columns;
+        return columns.list();
+    }
+
+    @Override
+    public boolean hasOpenColumns() {
+        return true;
     }
 
     @Override
@@ -66,25 +69,12 @@ final class JsonRows implements RowSource {
     }
 
     private List<@Nullable Object> fields(JsonParser parser) throws IOException {
-        List<@Nullable Object> values = new ArrayList<>(columns.size());
+        List<@Nullable Object> values = new ArrayList<>(columns.list().size());
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            int position = positions.computeIfAbsent(name, this::addColumn);
-            while (values.size() <= position) {
-                values.add(null);
-            }
             parser.nextToken();
-            values.set(position, value(parser));
+            columns.set(values, name, value(parser), lines.number());
         }
         return values;
-    }
-
-    private int addColumn(String name) {
-        if (columns.size() == MAX_COLUMNS) {
-            throw new InputException(
-                    "line " + lines.number() + ": the file has more than " + MAX_COLUMNS + " different field names");
-        }
-        columns.add(name);
-        return columns.size() - 1;
     }
 
     static @Nullable Object parse(String text) {
@@ -96,7 +86,7 @@ final class JsonRows implements RowSource {
         }
     }
 
-    private static @Nullable Object value(JsonParser parser) throws IOException {
+    static @Nullable Object value(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
             case VALUE_NULL -> null;
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();

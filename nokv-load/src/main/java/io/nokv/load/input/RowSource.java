@@ -9,8 +9,18 @@ public interface RowSource extends AutoCloseable {
 
     InputFormat format();
 
-    /** Returns the column names. In JSON Lines the list grows when a row has a new field. */
+    /** Returns the column names. In a file without a header, the list grows when a row has a new field. */
     List<String> columns();
+
+    /** Returns whether the absence of a column from the first rows says nothing about the later rows, as in JSON. */
+    default boolean hasOpenColumns() {
+        return false;
+    }
+
+    /** Returns the name that a column would have in a generic table: a field such as "size", an attribute such as "user.a", or "-" for none. */
+    default String meaningOf(int column) {
+        return columns().get(column);
+    }
 
     /**
      * Returns the next row, or null at the end.

@@ -1,5 +1,6 @@
 package io.nokv.load.input;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -14,8 +15,10 @@ import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +105,29 @@ final class TextLines {
     /** Returns the start of the input without a byte order mark and leading white space. */
     String start() {
         return new String(sample, UTF_8).replace("\uFEFF", "").stripLeading();
+    }
+
+    /** Returns the first lines that are not blank, with one character per byte. */
+    List<String> firstLines(int count) {
+        TextLines preview = preview();
+        if (ListRows.isNulTerminated(this)) {
+            preview.terminateWith((byte) 0);
+        }
+        List<String> lines = new ArrayList<>();
+        for (byte[] line = preview.next(); line != null && lines.size() < count; line = preview.next()) {
+            if (Cells.trim(line).length > 0) {
+                lines.add(new String(line, ISO_8859_1));
+            }
+        }
+        return lines;
+    }
+
+    /** Returns the input as UTF-8, for a format that has no lines. Call it instead of {@link #next}. */
+    InputStream bytes() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
+        return new SequenceInputStream(new ByteArrayInputStream(buffer, 0, limit), in);
     }
 
     /** Makes this byte the only line end. */

@@ -1,5 +1,7 @@
 package io.nokv.load.list;
 
+import static io.nokv.load.input.KnownColumns.attributeName;
+import static io.nokv.load.input.KnownColumns.isAttributeName;
 import static io.nokv.load.input.KnownColumns.normalize;
 
 import io.nokv.fsmeta.api.NamespaceException;
@@ -13,11 +15,10 @@ import io.nokv.load.input.RowSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * columns could supply a field, the one with the preferred name does, and the others become attributes.
  */
 final class ColumnMapping {
-    private static final Pattern ATTRIBUTE_NAME = Pattern.compile("(user|trusted|security|system)\\..+");
     /** Names that also occur as values, so that they identify a header only with further evidence. */
     private static final Set<String> WEAK_PATH_NAMES = Set.of("file", "name");
     private static final Set<String> BASE_NAMES = Set.of("filename", "file", "name");
@@ -56,23 +56,24 @@ final class ColumnMapping {
         this.isSqlTable = names.containsAll(List.of("path", "parent", "link_count", "created_at", "version"));
         for (Map.Entry<String, String> pair : options.mapping()) {
             int index = require("map", pair.getValue());
-            if (!ATTRIBUTE_NAME.matcher(pair.getKey()).matches()) {
+            if (!isAttributeName(pair.getKey())) {
                 chosen.put(requireField(pair.getKey()),
                         index < 0 ? normalize(pair.getValue()) : normalize(names.get(index)));
             }
         }
         options.ignored().forEach(name -> require("ignore", name));
+        List<String> meanings = IntStream.range(0, names.size()).mapToObj(i -> normalize(source.meaningOf(i))).toList();
         for (PathField field : PathField.values()) {
             for (String alias : field.aliases()) {
                 for (int i = 0; i < names.size(); i++) {
-                    if (normalize(names.get(i)).equals(alias) && mappedTo(i) == null && !isIgnored(i)
+                    if (meanings.get(i).equals(alias) && mappedTo(i) == null && !isIgnored(i)
                             && applies(field)) {
-                        chosen.putIfAbsent(field, alias);
+                        chosen.putIfAbsent(field, normalize(names.get(i)));
                     }
                 }
             }
         }
-        if (!chosen.containsKey(PathField.PATH) && source.format() != InputFormat.JSONL) {
+        if (!chosen.containsKey(PathField.PATH) && !source.hasOpenColumns()) {
             throw new InputException("cannot identify the path among the columns " + names + "; specify it, as in "
                     + options.example("map", "path=" + (names.isEmpty() ? "NAME" : names.getFirst())));
         }
@@ -103,14 +104,14 @@ final class ColumnMapping {
         return false;
     }
 
-    /** Returns the index of a column that an option names. JSON Lines may still bring the column, so it returns -1 there. */
+    /** Returns the index of a column that an option names. JSON may still bring the column, so it returns -1 there. */
     private int require(String option, String reference) {
         for (int i = 0; i < source.columns().size(); i++) {
             if (refersTo(reference, i)) {
                 return i;
             }
         }
-        if (source.format() == InputFormat.JSONL) {
+        if (source.hasOpenColumns()) {
             return -1;
         }
         throw new InputException(options.name(option) + " names the column \"" + reference + "\", but the file has"
@@ -140,13 +141,15 @@ final class ColumnMapping {
     /** The first column is unnamed where pandas or R wrote its row numbers. */
     private boolean isIgnored(int index) {
         String name = source.columns().get(index);
-        return name.equals("-") || (index == 0 && name.isEmpty()) || name.startsWith("__index_level_")
+        return source.meaningOf(index).equals("-") || (index == 0 && name.isEmpty())
+                || name.startsWith("__index_level_")
                 || (isSqlTable && COMPUTED_COLUMNS.contains(name))
                 || options.ignored().stream().anyMatch(reference -> refersTo(reference, index));
     }
 
     private boolean hasColumn(PathField field) {
-        return chosen.containsKey(field) || source.columns().stream().anyMatch(name -> PathField.of(name) == field);
+        return chosen.containsKey(field) || IntStream.range(0, source.columns().size())
+                .anyMatch(i -> PathField.of(source.meaningOf(i)) == field);
     }
 
     /** Returns whether a name means its field in this file. In a table of labels, "target" is an ordinary column. */
@@ -165,7 +168,7 @@ final class ColumnMapping {
     /** In a table of labels, "location" may be the name of a place. */
     private boolean hasUris() {
         for (int i = 0; i < source.columns().size(); i++) {
-            for (Row row : PathField.of(source.columns().get(i)) == PathField.LOCATION ? sample : List.<Row>of()) {
+            for (Row row : PathField.of(source.meaningOf(i)) == PathField.LOCATION ? sample : List.<Row>of()) {
                 Object value = row.get(i);
                 if (value != null && !ContentValues.isUri(Cells.text(value))) {
                     return false;
@@ -182,7 +185,14 @@ final class ColumnMapping {
 
     /** Returns whether the paths are keys of an object store, where every key is an object and no slash is redundant. */
     boolean hasObjectKeys() {
-        return KEY_NAMES.contains(chosen.getOrDefault(PathField.PATH, ""));
+        String path = chosen.getOrDefault(PathField.PATH, "");
+        return KEY_NAMES.contains(path) || IntStream.range(0, source.columns().size())
+                .anyMatch(i -> source.meaningOf(i).equals("key") && normalize(source.columns().get(i)).equals(path));
+    }
+
+    /** Returns whether NoKV has written the file, so that its modes are decimal. */
+    boolean hasDecimalModes() {
+        return source.columns().containsAll(List.of("link_count", "rdev")) || isSqlTable;
     }
 
     /** Returns all columns that the source has shown so far. */
@@ -198,7 +208,7 @@ final class ColumnMapping {
         String normalized = normalize(name);
         String mapped = mappedTo(index);
         if (mapped != null) {
-            return ATTRIBUTE_NAME.matcher(mapped).matches()
+            return isAttributeName(mapped)
                     ? attribute(name, mapped)
                     : new Column(name, requireField(mapped), null);
         }
@@ -206,18 +216,13 @@ final class ColumnMapping {
                 && (options.format() == InputFormat.S3_INVENTORY))) {
             return new Column(name, null, null);
         }
-        PathField field = PathField.of(name);
+        String meaning = source.meaningOf(index);
+        PathField field = PathField.of(meaning);
         if (field != null && applies(field)
                 && Objects.equals(chosen.computeIfAbsent(field, _ -> normalized), normalized)) {
             return new Column(name, field, null);
         }
-        if (ATTRIBUTE_NAME.matcher(name).matches()) {
-            return attribute(name, name);
-        }
-        String words = name.replaceAll("(?<=[\\p{Ll}\\d])(?=\\p{Lu})|(?<=\\p{Lu})(?=\\p{Lu}\\p{Ll})", "_")
-                .toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{M}\\p{N}]+", "_").replaceAll("^_|_$", "");
-        return attribute(name,
-                "user." + (normalized.equals("etag") ? normalized : words.isEmpty() ? "column_" + (index + 1) : words));
+        return attribute(name, attributeName(isAttributeName(meaning) ? meaning : name, index));
     }
 
     private static Column attribute(String column, String name) {
@@ -236,7 +241,9 @@ final class ColumnMapping {
             String meaning = column.field != null
                     ? column.field.label()
                     : column.attribute != null ? column.attribute.escaped() : "ignored";
-            if (!meaning.equalsIgnoreCase(column.name) && !(column.name.isEmpty() && column.attribute != null)) {
+            boolean isOwnName = source.format().isListing() && column.field != null;
+            if (!isOwnName && !meaning.equalsIgnoreCase(column.name)
+                    && !(column.name.isEmpty() && column.attribute != null)) {
                 parts.add("\"" + column.name + "\" is " + meaning);
             }
         }

@@ -9,11 +9,11 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.load.input.AdaptedRows;
 import io.nokv.load.input.Cells;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.input.Row;
-import io.nokv.load.input.RowSource;
 import io.nokv.load.list.ColumnMapping.Column;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
@@ -59,17 +59,19 @@ final class EntryParser {
     private final int bucketColumn;
 
     /** @param sample the first rows, from which the spelling of times and modes is inferred */
-    EntryParser(RowSource source, ColumnMapping mapping, InputOptions options, List<Row> sample) {
+    EntryParser(AdaptedRows source, ColumnMapping mapping, InputOptions options, List<Row> sample) {
         this.mapping = mapping;
         this.options = options;
-        this.escaped = Objects.requireNonNullElse(options.escaped(), source.hasEscapes() || mapping.isSqlTable);
+        // A listing has its own escapes, which its reader has decoded.
+        this.escaped = !source.format().isListing()
+                && Objects.requireNonNullElse(options.escaped(), source.hasEscapes() || mapping.isSqlTable);
         this.decimalCommas = source.mayHaveDecimalCommas();
         this.hdfs = source.format() == InputFormat.HDFS;
         this.bucketColumn = IntStream.range(0, source.columns().size()).filter(mapping::isBucket).findFirst()
                 .orElse(-1);
-        this.paths = new PathValues(source.format(), mapping.hasObjectKeys(), options);
+        this.paths = new PathValues(source, mapping.hasObjectKeys(), options);
         this.times = new TimeValues(options, values(sample, Set.of(PathField.ATIME, PathField.MTIME, PathField.CTIME)));
-        this.modes = new ModeValues(options, values(sample, Set.of(PathField.MODE)));
+        this.modes = new ModeValues(options, values(sample, Set.of(PathField.MODE)), mapping.hasDecimalModes());
     }
 
     private List<Object> values(List<Row> rows, Set<PathField> fields) {
@@ -85,6 +87,10 @@ final class EntryParser {
             }
         }
         return values;
+    }
+
+    boolean assumedOctal() {
+        return modes.isOctal();
     }
 
     boolean assumedUtc() {
@@ -160,7 +166,7 @@ final class EntryParser {
                 FileType type = modes.read(value, field == PathField.PERMISSIONS, entry);
                 impliedType = type == null ? impliedType : type;
             }
-            case SIZE, LINK_COUNT, LIMIT_BYTES, LIMIT_INODES ->
+            case SIZE, ROUNDED_SIZE, LINK_COUNT, LIMIT_BYTES, LIMIT_INODES ->
                 entry.set(field.number(), integer(value, 0, Long.MAX_VALUE));
             case UID, GID -> entry.set(field.number(), integer(value, 0, MAX_ID));
             case RDEV, INODE -> entry.set(field.number(), integer(value, Long.MIN_VALUE, Long.MAX_VALUE));

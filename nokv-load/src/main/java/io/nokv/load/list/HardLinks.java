@@ -68,6 +68,11 @@ final class HardLinks implements AutoCloseable {
             }
             ByteReader in = new ByteReader(cursor.value());
             PathEntry entry = EntryCodec.decode(in.bytes(), in);
+            if (!names.isEmpty() && contradicts(names.getFirst(), entry)) {
+                // The check of the tree reports that this path appears twice.
+                output.accept(entry);
+                continue;
+            }
             if (!names.isEmpty()) {
                 join(names.getFirst(), entry, names.size());
             }
@@ -75,6 +80,10 @@ final class HardLinks implements AutoCloseable {
         }
         emit(names);
         close();
+    }
+
+    private static boolean contradicts(PathEntry first, PathEntry entry) {
+        return entry.path.length > 0 && Arrays.equals(first.path, entry.path) && !first.absorb(entry);
     }
 
     private void join(PathEntry first, PathEntry entry, int namesBefore) {

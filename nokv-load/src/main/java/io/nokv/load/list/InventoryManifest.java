@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.load.input.InputException;
+import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,22 +15,27 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
- * The {@code manifest.json} of an S3 Inventory.
+ * The manifest of an inventory of S3, GCS or Azure.
  *
- * @param schema the column names of CSV files, separated by commas; empty for Parquet files, which have their own
+ * @param options the options that describe its data files
  */
-record InventoryManifest(String schema, List<DataFile> files) {
+record InventoryManifest(InputFormat format, Map<String, String> options, List<DataFile> files) {
     /**
      * One file of the inventory.
      *
-     * @param key its key in the bucket that has the manifest
+     * @param key its key in the bucket that has the manifest; for GCS only its name
      * @param md5 its checksum in hexadecimal, or empty
+     * @param size its size in bytes, or -1
      */
-    record DataFile(String key, String md5) {
+    record DataFile(String key, String md5, long size) {
         String name() {
             return key.substring(key.lastIndexOf('/') + 1);
         }
@@ -50,6 +56,10 @@ record InventoryManifest(String schema, List<DataFile> files) {
         }
 
         void verify(VfsFile file) {
+            if (size >= 0 && file.size() != size) {
+                throw new InputException("the inventory file has " + file.size() + " bytes, but the manifest says "
+                        + size + "; download the file again");
+            }
             if (md5.isEmpty()) {
                 return;
             }
@@ -76,8 +86,50 @@ record InventoryManifest(String schema, List<DataFile> files) {
         try {
             json = new JsonMapper().readTree(in);
         } catch (JsonProcessingException e) {
-            throw new InputException("the S3 Inventory manifest is not valid JSON: " + e.getOriginalMessage(), e);
+            throw new InputException("the inventory manifest is not valid JSON: " + e.getOriginalMessage(), e);
         }
+        return json.has("report_shards_file_names")
+                ? ofGcs(json)
+                : json.has("destinationContainer") ? ofAzure(json) : ofS3(json);
+    }
+
+    /** A shard in CSV has a header only if the report's configuration asks for one. */
+    private static InventoryManifest ofGcs(JsonNode json) {
+        List<DataFile> files = json.path("report_shards_file_names").valueStream()
+                .map(name -> new DataFile(name.asText(), "", -1)).toList();
+        if (json.path("shard_count").asInt(files.size()) != files.size()) {
+            throw new InputException("the manifest names " + files.size() + " files, but its \"shard_count\" is "
+                    + json.get("shard_count"));
+        }
+        Map<String, String> options = new HashMap<>();
+        JsonNode config = json.path("report_config");
+        if (config.has("csvOptions")) {
+            options.put("delimiter", config.path("csvOptions").path("delimiter").asText(","));
+            options.put("header", config.path("csvOptions").path("headerRequired").asText("false"));
+            options.put("columns", config.path("objectMetadataReportOptions").path("metadataFields").valueStream()
+                    .map(JsonNode::asText).collect(Collectors.joining(",")));
+        }
+        if (Objects.equals(options.get("header"), "true")) {
+            options.remove("columns");
+        }
+        return new InventoryManifest(InputFormat.GCS_INVENTORY, options, files);
+    }
+
+    /** Azure writes the manifest when the inventory starts, so its files may be incomplete. */
+    private static InventoryManifest ofAzure(JsonNode json) {
+        String status = json.path("status").asText();
+        if (!status.equals("Succeeded")) {
+            throw new InputException(
+                    "the inventory is incomplete: its \"status\" is \"" + status + "\"; load a run that has succeeded");
+        }
+        return new InventoryManifest(InputFormat.AZURE_INVENTORY,
+                Map.of("base_url", json.path("endpoint").asText().replaceFirst("/$", "")),
+                json.path("files").valueStream()
+                        .map(file -> new DataFile(file.path("blob").asText(), "", file.path("size").asLong(-1)))
+                        .toList());
+    }
+
+    private static InventoryManifest ofS3(JsonNode json) {
         String format = json.path("fileFormat").asText();
         boolean csv = format.equalsIgnoreCase("CSV");
         if (!csv && !format.equalsIgnoreCase("Parquet")) {
@@ -94,16 +146,29 @@ record InventoryManifest(String schema, List<DataFile> files) {
                 throw new InputException(
                         "file " + (files.size() + 1) + " of the S3 Inventory manifest has no field \"key\"");
             }
-            files.add(new DataFile(file.get("key").textValue(), file.path("MD5checksum").asText()));
+            files.add(new DataFile(file.get("key").textValue(), file.path("MD5checksum").asText(), -1));
         }
-        return new InventoryManifest(csv ? json.get("fileSchema").asText() : "", files);
+        return new InventoryManifest(InputFormat.S3_INVENTORY,
+                csv
+                        ? Map.of("columns", json.get("fileSchema").asText(), "delimiter", ",", "header", "false")
+                        : Map.of(),
+                files);
+    }
+
+    /** Returns the address of a data file, given the s3:// address of the manifest. */
+    String addressOf(DataFile file, String manifest) {
+        int slash = format == InputFormat.GCS_INVENTORY
+                ? manifest.lastIndexOf('/')
+                : manifest.indexOf('/', "s3://".length());
+        return manifest.substring(0, slash + 1) + file.key;
     }
 
     /** Returns the options for reading the data files. */
     InputOptions dataOptions(InputOptions given) {
-        InputOptions options = given.with("format", "s3-inventory");
-        return schema.isEmpty()
-                ? options
-                : options.with("columns", schema).with("delimiter", ",").with("header", "false");
+        InputOptions result = given.with("format", format.label());
+        for (Map.Entry<String, String> option : options.entrySet()) {
+            result = result.with(option.getKey(), option.getValue());
+        }
+        return result;
     }
 }

@@ -1,24 +1,38 @@
 package io.nokv.load.list;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.LocalFile;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
+import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the arguments of {@code nokv load}: files, folders of part files, standard input, S3 objects and the manifests of S3 Inventories. */
+/** Opens the arguments of {@code nokv load}: files, folders of part files, standard input, S3 objects and the manifests of inventories. */
 public final class ListFiles {
     private static final String S3 = "s3://";
+    /** The names that Spark, Arrow, DuckDB and Hive give to the files of a table. */
+    private static final Pattern PART_NAME = Pattern.compile("(?is)part-.*|[^._].*\\.parquet|\\d{6}_\\d+");
+    private static final String NULL_PARTITION = "__HIVE_DEFAULT_PARTITION__";
+
+    /** A file, with the names and values of the partitions that contain it. */
+    private record Part(String name, Map<String, String> partitions) {}
 
     private final ListReader reader;
     private final TemporarySpace scratch;
@@ -39,49 +53,82 @@ public final class ListFiles {
 
     /** Reads all files. It throws {@link InputException} if one cannot be read to its end. */
     public void read(List<String> arguments, InputOptions options) {
-        List<String> files = arguments.stream().flatMap(argument -> expand(argument).stream()).toList();
-        for (String file : files) {
-            read(file, files.size() == 1 ? "" : file, options, null);
+        List<Part> files = arguments.stream().flatMap(argument -> expand(argument).stream()).toList();
+        for (Part file : files) {
+            read(file, files.size() == 1 ? "" : file.name, options, null);
         }
     }
 
     /** Returns the files of a folder as Spark or Hive write it, without markers and checksums. */
-    private static List<String> expand(String argument) {
+    private static List<Part> expand(String argument) {
         if (argument.equals("-") || argument.startsWith(S3)) {
-            return List.of(argument);
+            return List.of(new Part(argument, Map.of()));
         }
         Path path = Path.of(argument);
         if (!Files.isReadable(path)) {
             throw new InputException(argument + " does not exist or cannot be read");
         }
         if (!Files.isDirectory(path)) {
-            return List.of(argument);
+            return List.of(new Part(argument, Map.of()));
         }
-        try (Stream<Path> listing = Files.list(path)) {
-            List<Path> parts = listing.filter(part -> !String.valueOf(part.getFileName()).matches("(?s)[._].*"))
-                    .sorted()
-                    .toList();
-            if (parts.isEmpty() || !parts.stream().allMatch(part -> Files.isRegularFile(part)
-                    && String.valueOf(part.getFileName()).matches("(?i)part-.*|.*\\.parquet"))) {
-                throw new InputException(
-                        argument + " is a directory, but does not consist of part-* or *.parquet files;"
-                                + " name the files, or use nokv import for a directory tree");
+        List<Part> parts = new ArrayList<>();
+        try {
+            if (!addParts(path, Map.of(), parts) || parts.isEmpty()) {
+                throw new InputException(argument
+                        + " is a directory, but does not consist of part-* or *.parquet files and of partitions such as"
+                        + " split=train; name the files, or use nokv import for a directory tree");
             }
-            return parts.stream().map(Path::toString).toList();
         } catch (IOException e) {
             throw new InputException("cannot list " + argument + ": " + e.getMessage(), e);
         }
+        if (parts.stream().anyMatch(part -> !part.partitions.isEmpty()) && Files.exists(path.resolve("_delta_log"))) {
+            throw new InputException(argument
+                    + " is a Delta table, whose files include deleted rows; export the table as Parquet first");
+        }
+        return parts;
+    }
+
+    /** Adds the files of a folder and of its partitions. Returns false if it contains anything else. */
+    private static boolean addParts(Path folder, Map<String, String> partitions, List<Part> parts) throws IOException {
+        List<Path> children;
+        try (Stream<Path> listing = Files.list(folder)) {
+            children = listing.sorted().toList();
+        }
+        for (Path child : children) {
+            String name = String.valueOf(child.getFileName());
+            int equals = name.indexOf('=');
+            if (equals > 0 && !name.startsWith(".") && Files.isDirectory(child)) {
+                Map<String, String> nested = new LinkedHashMap<>(partitions);
+                String value = unescape(name.substring(equals + 1));
+                if (nested.put(unescape(name.substring(0, equals)), value.equals(NULL_PARTITION) ? "" : value) != null
+                        || !addParts(child, nested, parts)) {
+                    return false;
+                }
+            } else if (Files.isRegularFile(child) && PART_NAME.matcher(name).matches()) {
+                parts.add(new Part(child.toString(), partitions));
+            } else if (!name.startsWith(".") && !name.startsWith("_")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Decodes the escapes such as %2F in the name of a partition. A plus sign stands for itself. */
+    private static String unescape(String text) {
+        return URLDecoder.decode(text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
     }
 
     /**
      * @param label the name of the file in messages, or empty
      * @param listed the manifest's description of the file, or null
      */
-    private void read(String name, String label, InputOptions options, InventoryManifest.@Nullable DataFile listed) {
+    private void read(Part part, String label, InputOptions options, InventoryManifest.@Nullable DataFile listed) {
+        String name = part.name;
         InventoryManifest manifest;
         try (VfsFile file = randomAccess(name); InputFile input = new InputFile(stream(name, file, listed))) {
             if (listed != null || !input.isInventoryManifest()) {
-                reader.read(input.rows(name, file, options, ListReader.knownColumns(options), scratch), label, options);
+                reader.read(input.rows(name, file, options, ListReader.knownColumns(options), scratch), label, options,
+                        part.partitions);
                 return;
             }
             manifest = InventoryManifest.read(input.stream());
@@ -90,11 +137,14 @@ public final class ListFiles {
         } catch (InputException e) {
             throw label.isEmpty() ? e : new InputException(label + ": " + e.getMessage(), e);
         }
-        for (InventoryManifest.DataFile part : manifest.files()) {
+        if (options.format() == InputFormat.AUTO) {
+            reader.reportFormat(manifest.format());
+        }
+        for (InventoryManifest.DataFile data : manifest.files()) {
             String location = name.startsWith(S3)
-                    ? name.substring(0, name.indexOf('/', S3.length()) + 1) + part.key()
-                    : part.findNear(Path.of(name)).toString();
-            read(location, part.name(), manifest.dataOptions(options), part);
+                    ? manifest.addressOf(data, name)
+                    : data.findNear(Path.of(name)).toString();
+            read(new Part(location, Map.of()), data.name(), manifest.dataOptions(options), data);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.load.list;
 
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.load.input.AdaptedRows;
 import io.nokv.load.input.Cells;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
@@ -12,6 +13,7 @@ import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -56,10 +58,19 @@ public final class ListReader {
     }
 
     /** Reads all rows of one file. Its name is for messages, and is empty if there is only one file. */
-    public void read(RowSource source, String name, InputOptions options) {
+    public void read(RowSource file, String name, InputOptions options) {
+        read(file, name, options, Map.of());
+    }
+
+    /** @param partitions the names and values of the partitions that the file belongs to */
+    void read(RowSource file, String name, InputOptions options, Map<String, String> partitions) {
+        AdaptedRows source = new AdaptedRows(file, sample(file), options, partitions);
         List<Row> sample = sample(source);
         if (sample.isEmpty()) {
             return;
+        }
+        if (options.format() == InputFormat.AUTO) {
+            reportFormat(source.specificFormat());
         }
         ColumnMapping mapping = new ColumnMapping(source, options, sample);
         EntryParser parser = new EntryParser(source, mapping, options, sample);
@@ -77,10 +88,17 @@ public final class ListReader {
         truncatedAt = parser.expectsMore ? lastLine : truncatedAt;
         source.notices().forEach(list::addNotice);
         declareColumns(mapping);
+        if (parser.assumedOctal()) {
+            list.addNotice("the modes are read as octal");
+        }
         if (parser.assumedUtc()) {
             list.addNotice(
                     "times without a zone are read as UTC; " + options.name("time_zone") + " selects another zone");
         }
+    }
+
+    void reportFormat(InputFormat detected) {
+        list.addNotice("detected format: " + detected.label());
     }
 
     private static List<Row> sample(RowSource source) {

@@ -8,6 +8,7 @@ import io.nokv.load.tree.PathEntry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,18 +24,47 @@ final class ModeValues {
 
     private final InputOptions options;
     private final boolean octal;
+    private final boolean isRadixKnown;
     /** The latest valid text and its meaning. Most rows of a list repeat the mode of the previous row. */
     private @Nullable Parsed latest;
 
     private record Parsed(String text, boolean alwaysOctal, long mode, @Nullable FileType type) {}
 
-    /** @param sample the first values of the column {@code mode} */
-    ModeValues(InputOptions options, List<Object> sample) {
+    /**
+     * @param sample the first values of the column {@code mode}
+     * @param decimal whether the file is known to have decimal modes
+     */
+    ModeValues(InputOptions options, List<Object> sample, boolean decimal) {
         this.options = options;
-        List<String> texts = sample.stream().filter(value -> !(value instanceof Number))
-                .map(value -> Cells.text(value).strip()).toList();
-        this.octal = texts.stream().anyMatch(CLEARLY_OCTAL.asMatchPredicate())
-                && texts.stream().noneMatch(text -> text.contains("8") || text.contains("9"));
+        List<String> texts = sample.stream().map(value -> Cells.text(value).strip()).distinct().toList();
+        boolean allOctalDigits = texts.stream().noneMatch(text -> text.contains("8") || text.contains("9"));
+        boolean showsDecimal = decimal || !allOctalDigits
+                || texts.stream().anyMatch(text -> isUsual(text, 10) && !isUsual(text, 8));
+        boolean showsOctal = texts.stream().anyMatch(text -> isUsual(text, 8) && !isUsual(text, 10));
+        boolean hasClearText = sample.stream()
+                .anyMatch(value -> !(value instanceof Number)
+                        && CLEARLY_OCTAL.matcher(Cells.text(value).strip()).matches());
+        this.octal = (hasClearText && allOctalDigits && !decimal) || (showsOctal && !showsDecimal);
+        this.isRadixKnown = octal || showsDecimal;
+    }
+
+    /** Returns whether digits stand for a mode that is in common use: the owner can read, and no class has more rights than the one before it. */
+    private static boolean isUsual(String digits, int radix) {
+        if (!digits.matches(radix == 8 ? "0*[0-7]{3,6}" : "[1-9]\\d{2,4}")) {
+            return false;
+        }
+        int mode = Integer.parseInt(digits, radix);
+        int owner = (mode >> 6) & 7;
+        int group = (mode >> 3) & 7;
+        int other = mode & 7;
+        return owner >= 4 && (group == 0 || group >= 4) && (other == 0 || other >= 4) && (group & ~owner) == 0
+                && (other & ~group) == 0
+                && ((mode & 07000) == 0 || (owner & 1) == 1) && Set.of(0, 04, 010, 012).contains(mode >> 12);
+    }
+
+    /** Returns whether modes without a leading zero are read as octal. */
+    boolean isOctal() {
+        return octal;
     }
 
     static FileType type(Object value) {
@@ -87,7 +117,7 @@ final class ModeValues {
         }
         boolean written = !(value instanceof Number);
         long mode;
-        if (alwaysOctal || (written && (octal || text.startsWith("0")))) {
+        if (alwaysOctal || octal || (written && text.startsWith("0"))) {
             if (!OCTAL.matcher(text).matches()) {
                 throw InvalidValue.expected("permissions such as 0644 or rw-r--r--", value);
             }
@@ -96,6 +126,10 @@ final class ModeValues {
             throw new InvalidValue(
                     Cells.show(value) + " looks octal, but other values of the column are decimal; write 0"
                             + text + ", or use " + options.example("map", "permissions=mode"));
+        } else if (written && !isRadixKnown && isUsual(text, 8)) {
+            throw new InvalidValue(Cells.show(value) + " can be octal or decimal; write 0" + text + " or 0"
+                    + Integer.toOctalString(Integer.parseInt(text)) + ", or use "
+                    + options.example("map", "permissions=mode"));
         } else {
             mode = NumberValues.integer(value, 0, 0177777, false);
         }

@@ -18,6 +18,7 @@ public enum PathField {
     TYPE("type"),
     IS_DIRECTORY("isdirectory", "isdir"),
     SIZE("size", "sizebytes", "sizeinbytes", "filesize", "filesizebytes", "bytes", "contentlength"),
+    ROUNDED_SIZE("roundedsize"),
     MODE("mode"),
     PERMISSIONS("permissions", "permission", "perms"),
     UID("uid"),

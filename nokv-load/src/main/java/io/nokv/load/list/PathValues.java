@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.load.input.AdaptedRows;
 import io.nokv.load.input.Cells;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -21,18 +23,23 @@ final class PathValues {
     private static final Pattern URL_PREFIX = Pattern.compile("[a-zA-Z][a-zA-Z0-9+.-]*://[^/]*/");
     private static final Pattern TOTAL = Pattern.compile("(?i)(grand |sub)?totals?:?|sum:?");
 
+    /** A drive or a server of Windows. */
+    private static final Pattern WINDOWS_ROOT = Pattern.compile("[A-Za-z]:\\\\|\\\\\\\\[^\\\\/]+\\\\");
+
     private final InputOptions options;
     private final InputFormat format;
+    private final String scheme;
     private final boolean objectKeys;
     private final String prefix;
     /** The latest path, with its prefix. */
     private String decoded = "";
 
-    PathValues(InputFormat format, boolean objectKeys, InputOptions options) {
+    PathValues(AdaptedRows source, boolean objectKeys, InputOptions options) {
         this.options = options;
-        this.format = format;
+        this.format = source.format();
+        this.scheme = source.specificFormat() == InputFormat.GCS_INVENTORY ? "gs://" : "s3://";
         this.objectKeys = objectKeys;
-        String given = new String(options.stripPrefix().getBytes(UTF_8), ISO_8859_1);
+        String given = withSlashes(new String(options.stripPrefix().getBytes(UTF_8), ISO_8859_1));
         this.prefix = given.isEmpty() || given.endsWith("/") ? given : given + "/";
     }
 
@@ -63,7 +70,7 @@ final class PathValues {
                     + " or write ./" + written
                     + " for a file of this name");
         }
-        decoded = decode(written);
+        decoded = withSlashes(decode(written));
         String path = withoutPrefix(decoded);
         if (objectKeys) {
             ObjectKeys.apply(path.getBytes(ISO_8859_1), entry);
@@ -88,10 +95,21 @@ final class PathValues {
     /** Returns the URI that the latest path is, or that it has as a key of {@code bucket}. Returns an empty string if there is none. */
     String location(@Nullable String bucket) {
         boolean isUrl = !prefix.isEmpty() && URL_PREFIX.matcher(decoded).lookingAt();
+        if (!options.baseUrl().isEmpty()) {
+            String path = new String(decoded.getBytes(ISO_8859_1), UTF_8);
+            return options.baseUrl() + "/" + URLEncoder.encode(path, UTF_8).replace("+", "%20").replace("%2F", "/");
+        }
         if (!isUrl && bucket == null) {
             return "";
         }
-        return (isUrl ? "" : "s3://" + bucket + "/") + new String(decoded.getBytes(ISO_8859_1), UTF_8);
+        return (isUrl ? "" : scheme + bucket + "/") + new String(decoded.getBytes(ISO_8859_1), UTF_8);
+    }
+
+    /** Converts an absolute path of Windows. The drive or the server becomes the first name. */
+    private String withSlashes(String path) {
+        boolean isWindows = path.indexOf('\\') >= 0 && !objectKeys && !format.isListing()
+                && WINDOWS_ROOT.matcher(path).lookingAt();
+        return isWindows ? path.substring(path.startsWith("\\") ? 1 : 0).replace('\\', '/') : path;
     }
 
     private String decode(String path) {

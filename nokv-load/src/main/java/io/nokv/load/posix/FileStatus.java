@@ -37,7 +37,7 @@ public record FileStatus(FileType type, int mode, int uid, int gid, long linkCou
     }
 
     /** As {@code makedev} of the GNU C library. */
-    static long deviceNumber(int major, int minor) {
+    public static long deviceNumber(int major, int minor) {
         long high = Integer.toUnsignedLong(major);
         long low = Integer.toUnsignedLong(minor);
         return (high & 0xFFFFF000L) << 32 | (high & 0xFFFL) << 8 | (low & 0xFFFFFF00L) << 12 | low & 0xFFL;

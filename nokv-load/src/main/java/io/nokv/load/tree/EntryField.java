@@ -3,6 +3,8 @@ package io.nokv.load.tree;
 /** The numeric fields that a {@link PathEntry} can give. Times are nanoseconds since 1970. */
 public enum EntryField {
     SIZE,
+    /** An estimate of the size. A new file gets it, but it never changes a stored file. */
+    ROUNDED_SIZE,
     MODE,
     UID,
     GID,

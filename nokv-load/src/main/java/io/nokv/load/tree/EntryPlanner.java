@@ -30,7 +30,7 @@ final class EntryPlanner {
     void create(Directory parent, FileName name, PathEntry entry) {
         long inode = batch.add(new Mutation.Create(mount, parent.inode, name, entry.newInode(nowNs)), entry);
         boolean hasContent = entry.content != null;
-        inode = writeContent(inode, entry, entry.get(EntryField.SIZE, 0));
+        inode = writeContent(inode, entry, entry.initialSize());
         // Setting an extended attribute or the content changes ctime.
         if ((writeXattrs(inode, entry, List.of()) || hasContent) && entry.has(EntryField.CTIME)) {
             setCtime(inode, entry.get(EntryField.CTIME, 0), entry);

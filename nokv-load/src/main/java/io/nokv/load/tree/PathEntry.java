@@ -87,6 +87,11 @@ public final class PathEntry {
         return "/" + NameEscapes.escape(path);
     }
 
+    /** Returns the size of a file that is created for this entry. */
+    long initialSize() {
+        return get(SIZE, get(EntryField.ROUNDED_SIZE, 0));
+    }
+
     /** Returns the inode to create for this entry. */
     public NewInode newInode(long nowNs) {
         FileType actual = type == null ? FileType.FILE : type;
@@ -95,7 +100,7 @@ public final class PathEntry {
                 ? new NewInode.Times(get(ATIME, nowNs), get(MTIME, nowNs), get(CTIME, nowNs))
                 : null;
         return new NewInode(actual, (int) get(MODE, mode), (int) get(UID, 0), (int) get(GID, 0),
-                target == null ? get(SIZE, 0) : target.length, get(RDEV, 0), times, target);
+                target == null ? initialSize() : target.length, get(RDEV, 0), times, target);
     }
 
     /** Returns whether the entry gives references or a checksum that a stored file does not have. */

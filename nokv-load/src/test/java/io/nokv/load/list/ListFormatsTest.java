@@ -31,9 +31,7 @@ class ListFormatsTest {
             "/b/2.jpg 2 2026-01-02T03:04:00Z user.label=cat");
 
     private static void assertError(ParsedList list, String start, String cause) {
-        assertEquals(1, list.errors().size(), list.toString());
-        String error = list.errors().getFirst();
-        assertTrue(error.startsWith(start) && error.contains(cause), error);
+        list.assertError(start, cause);
     }
 
     private static byte[] gzip(byte[] bytes) throws IOException {
@@ -192,6 +190,29 @@ class ListFormatsTest {
         }
         assertEquals(List.of("/a FILE 0644"), ParsedList.of("path,mode\na,33188").valid());
         assertEquals(List.of("/a 0444", "/b 0755"), ParsedList.of("path,mode\na,444\nb,755").valid());
+    }
+
+    @Test
+    void aModeIsOctalIfOnlyThatReadingIsUsual() {
+        for (String mode : List.of("444", "440", "400", "550", "1777", "2775", "4755")) {
+            assertEquals(List.of("/a 0" + mode), ParsedList.of("path,mode\na," + mode).valid());
+            assertEquals(List.of("/a 0" + mode), ParsedList.of("{\"path\":\"a\",\"mode\":" + mode + "}").valid());
+        }
+        for (int mode : new int[]{0644, 0755, 0777, 0640, 0600, 0444, 0400, 0500, 0555, 0770, 0711, 01777}) {
+            assertEquals(List.of("/a 0" + Integer.toOctalString(mode)), ParsedList.of("path,mode\na," + mode).valid());
+        }
+        assertError(ParsedList.of("path,mode\na,500"), "line 2, ", "write 0500 or 0764");
+        assertEquals(List.of("/a 0500", "/b 0444"), ParsedList.of("path,mode\na,500\nb,444").valid());
+        assertEquals(List.of("/a 0764", "/b 0644"), ParsedList.of("path,mode\na,500\nb,420").valid());
+        assertEquals(List.of("/a 0674 rdev 0"), ParsedList.of("path,mode,rdev,link_count\na,444,0,1").valid());
+    }
+
+    @Test
+    void anHdfsNameCanContainTheDelimiter() {
+        String values = "\t1\t2026-01-02 03:05\t2026-01-02 03:05\t0\t0\t9\t0\t0\t-rw-r--r--\tada\tstaff\n";
+        assertEquals(List.of("/a\tb", "/c\t\t d\t", "/e,\tf"),
+                ParsedList.of("/a\tb" + values + "/c\t\t d\t" + values + "\"/e,\tf\"" + values, "format", "hdfs")
+                        .valid().stream().map(entry -> entry.substring(0, entry.indexOf(" FILE 9 0644"))).toList());
     }
 
     @Test

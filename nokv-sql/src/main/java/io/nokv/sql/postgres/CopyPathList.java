@@ -152,15 +152,16 @@ final class CopyPathList implements CopyReceiver {
         try (PathList list = new PathList(CopySpool.SPACE, SORT_BYTES, CopyPathList::reject);
                 InputFile input = spool.open(options, binary, administrator)) {
             if (input.isInventoryManifest()) {
-                throw SqlState.NOT_SUPPORTED.failure("COPY cannot open the files that an S3 Inventory manifest names; "
-                        + "use nokv load, or copy each data file with FORMAT s3_inventory. For a CSV file, also pass the "
-                        + "manifest's fileSchema, as in (FORMAT s3_inventory, COLUMNS 'Bucket, Key, Size')");
+                throw SqlState.NOT_SUPPORTED
+                        .failure("COPY cannot open the files that the manifest of an inventory names; "
+                                + "use nokv load, or copy each data file. For an S3 Inventory, pass FORMAT s3_inventory, and for a CSV file also pass the "
+                                + "manifest's fileSchema, as in (FORMAT s3_inventory, COLUMNS 'Bucket, Key, Size')");
             }
             RowSource rows = postgresRows
                     ? new CopyTextRows(input.stream(), statement.columns(), rowOptions)
                     : input.rows("", spool.file(), options, ListReader.knownColumns(options), CopySpool.SPACE);
             ListReader reader = new ListReader(list, mount, tick);
-            reader.read(rows, "", options);
+            reader.read(rows, "", postgresRows ? options.with("format", "list") : options);
             if (reader.truncatedAt() != 0) {
                 throw new InputException("the export is truncated: it ends at line " + reader.truncatedAt()
                         + "; use IGNORE 'last' to copy it as it is");

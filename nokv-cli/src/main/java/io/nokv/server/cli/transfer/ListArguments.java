@@ -13,8 +13,9 @@ import picocli.CommandLine.Option;
 final class ListArguments {
     private final Map<String, String> values = new HashMap<>();
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "The input format: csv, tsv, jsonl, parquet, list, find, s3-inventory or hdfs. Default: "
-            + "detected.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "The input format: csv, tsv, jsonl, json, parquet, list, find, ls, tar, sha256sum, "
+            + "powershell, aws-s3-ls, s3api, mc-ls, mc-json, rclone, hdfs, hdfs-ls, s3-inventory, gcs-inventory or "
+            + "azure-inventory. Default: detected.")
     void format(String value) {
         values.put("format", value);
     }
@@ -78,7 +79,7 @@ final class ListArguments {
     }
 
     @Option(names = "--escaped", negatable = true, description = "Reads \\xNN as a byte, as in SQL results; --no-escaped reads it literally. Default: on "
-            + "for JSON Lines, NoKV's Parquet files and dumps of the table files.")
+            + "for JSON Lines, NoKV's Parquet files and dumps of the table files. For ls, decodes the escapes of ls -b.")
     void escaped(boolean value) {
         values.put("escaped", Boolean.toString(value));
     }

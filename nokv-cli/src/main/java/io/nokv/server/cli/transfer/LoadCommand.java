@@ -30,8 +30,9 @@ import picocli.CommandLine.Parameters;
 /** {@code nokv load}. */
 @Command(name = "load", description = {
         "Loads a list of paths or an export into the namespace.",
-        "Reads CSV, TSV, Parquet, JSON Lines, plain lists, S3 Inventories, and the output of find "
-                + "-printf, hdfs oiv and nokv export. Paths can be in any order, and missing parent "
+        "Reads CSV, TSV, Parquet, JSON, plain lists, the inventories of S3, GCS and Azure, and the output of "
+                + "ls -lR, tar tv, sha256sum, find -printf, aws, mc, rclone, hdfs and nokv export. "
+                + "Paths can be in any order, and missing parent "
                 + "directories are created. Additional columns become extended attributes.",
         "The whole list is validated before the first write. Without --sync, the target must be a "
                 + "new directory or an empty mount. To resume an interrupted load, repeat the command."}, footer = {"",
@@ -99,7 +100,12 @@ public final class LoadCommand implements Callable<Integer> {
                 RejectedRows rejected = new RejectedRows(terminal, write.rejects);
                 PathList list = new PathList(write.scratch(), PathList.SORT_BYTES, rejected)) {
             try (StatusLine _ = new StatusLine(terminal, this::status)) {
-                read(list, inputOptions);
+                try {
+                    read(list, inputOptions);
+                } finally {
+                    // The detected format also explains a failure.
+                    list.notices().forEach(notice -> StatusLine.print(terminal, notice));
+                }
                 rejected.beginWriting();
                 write(open.namespace(), list, options, directory);
             }
@@ -130,7 +136,6 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     private void write(Namespace namespace, PathList list, LoadOptions options, byte[] directory) {
-        list.notices().forEach(notice -> StatusLine.print(terminal, notice));
         total = list.size();
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))

@@ -100,7 +100,7 @@ class SyncSafetyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2024-03-04 05:06:07          6 a/x.txt\n", "a/x.txt 6\nb.txt 7\n",
+    @ValueSource(strings = {"2024-03-04 05:06:07          6 bucket/a/x.txt\n", "a/x.txt 6\nb.txt 7\n", "a/x.txt six\n",
             "path,size\nbucket/a/x.txt,6\n"})
     void aListOfGuessedFormatThatMatchesNothingDeletesNothing(String misread) {
         load(LIST).expect(0);
@@ -198,6 +198,16 @@ class SyncSafetyTest {
         load("path,size,checksum\nf,9,new\n", "--sync").expect(0);
         assertEquals((kind.equals("location") ? Content.ofLocation(9, "s3://bucket/copy") : Content.none(9))
                 .withChecksum("new"), content("/f"));
+    }
+
+    @Test
+    void aRoundedSizeAppliesOnlyToANewFile() {
+        load("path,size\nold,4\n").expect(0);
+        Content old = fill("/old", "inline");
+        String listing = "[2026-12-29 15:06:57 UTC] 4.9KiB ";
+        assertTrue(load(listing + "new\n" + listing + "old\n", "--sync").expect(0).err()
+                .contains("detected format: mc-ls"));
+        assertEquals(List.of(Content.none(5018), old), List.of(content("/new"), content("/old")));
     }
 
     @Test
