@@ -78,7 +78,7 @@ final class ReserveFileVfs extends ForwardingVfs implements AutoCloseable {
 
     private void setSize(long bytes) {
         if (closed) {
-            throw new NokvException(FailureCode.CLOSED, path + ": the store is closed");
+            throw NokvException.inFile(FailureCode.CLOSED, path, "the store is closed");
         }
         if (reserve == null) {
             reserve = below.open(path, below.exists(path) ? Mode.READ_WRITE : Mode.CREATE_NEW);

@@ -28,8 +28,8 @@ public final class VfsIo {
         while (from.hasRemaining()) {
             int n = file.write(at, from);
             if (n <= 0) {
-                throw new NokvException(FailureCode.IO_ERROR,
-                        file.path() + ": write made no progress at offset " + at + "; check the disk");
+                throw NokvException.inFile(FailureCode.IO_ERROR,
+                        file.path(), "write made no progress at offset " + at + "; check the disk");
             }
             at += n;
         }

@@ -32,7 +32,9 @@ final class ListingNames {
         return text.indexOf('\\') < 0 ? text : ESCAPE.matcher(text).replaceAll(escape -> {
             String code = escape.group(1);
             int control = "abfnrtv".indexOf(code);
-            char c = code.length() == 3 ? (char) Integer.parseInt(code, 8) : control < 0 ? code.charAt(0) : "\007\b\f\n\r\t\013".charAt(control);
+            char c = code.length() == 3
+                    ? (char) Integer.parseInt(code, 8)
+                    : control < 0 ? code.charAt(0) : "\007\b\f\n\r\t\013".charAt(control);
             return Matcher.quoteReplacement(String.valueOf(c));
         });
     }

@@ -146,7 +146,7 @@ public final class OpenFiles implements AutoCloseable {
         lock.lock();
         try {
             if (closed) {
-                throw new NokvException(FailureCode.CLOSED, path + ": the store is closed");
+                throw NokvException.inFile(FailureCode.CLOSED, path, "the store is closed");
             }
             Open entry = open.get(path);
             return entry != null && entry.enter() ? entry : null;

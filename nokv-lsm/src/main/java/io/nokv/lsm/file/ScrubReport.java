@@ -26,8 +26,7 @@ public final class ScrubReport {
         if (e.code() == FailureCode.UNSUPPORTED_VERSION) {
             throw e;
         }
-        String message = String.valueOf(e.getMessage());
-        damaged(file, message.startsWith(file) ? message.substring(file.length()).replaceFirst("^:? ", "") : message);
+        damaged(file, String.valueOf(file.equals(e.file()) ? e.messageWithoutFile() : e.getMessage()));
     }
 
     /** Records the first damage of {@code file}. */

@@ -91,7 +91,7 @@ public final class TableReader {
         try {
             return decoding.run();
         } catch (NokvException e) {
-            boolean hasPlace = e.code() != FailureCode.CORRUPTION || e.getMessage().startsWith(path);
+            boolean hasPlace = e.code() != FailureCode.CORRUPTION || path.equals(e.file());
             throw hasPlace ? e : NokvException.corruption(path, offset, e.getMessage());
         }
     }

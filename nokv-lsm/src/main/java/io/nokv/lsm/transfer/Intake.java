@@ -148,11 +148,11 @@ public final class Intake {
         try {
             read(meta, path);
         } catch (NokvException e) {
-            boolean ours = e.getMessage().startsWith(path);
+            boolean ours = path.equals(e.file());
             throw ours || e.code() != FailureCode.CORRUPTION
                     ? e
-                    : new NokvException(e.code(),
-                            path + ": " + e.getMessage(), e);
+                    : NokvException.inFile(e.code(),
+                            path, e.getMessage(), e);
         }
     }
 

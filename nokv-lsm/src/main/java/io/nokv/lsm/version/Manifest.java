@@ -76,7 +76,7 @@ public final class Manifest implements AutoCloseable {
             try {
                 edits.add(VersionEdit.decode(payload));
             } catch (NokvException e) {
-                throw new NokvException(e.code(), path + " at offset " + at + ": " + e.getMessage(), e);
+                throw NokvException.atOffset(e.code(), path, at, e.getMessage(), e);
             }
             at += recordBytes(payload.length);
         }
@@ -280,9 +280,8 @@ public final class Manifest implements AutoCloseable {
     private static void refuseRecordsAfter(byte[] bytes, long number, int hole, String path) {
         for (int at = hole + ALIGNMENT; at < bytes.length; at += ALIGNMENT) {
             if (read(bytes, number, at) != null) {
-                throw new NokvException(FailureCode.CORRUPTION,
-                        path + " at offset " + hole
-                                + ": the manifest is damaged: unreadable record, although a later record at offset "
+                throw NokvException.corruption(path, hole,
+                        "the manifest is damaged: unreadable record, although a later record at offset "
                                 + at
                                 + " is intact");
             }

@@ -27,14 +27,14 @@ final class MemFile implements VfsFile {
 
     private MemNode.Content use(boolean toWrite) {
         if (closed) {
-            throw new NokvException(FailureCode.CLOSED, path + ": the file is closed");
+            throw NokvException.inFile(FailureCode.CLOSED, path, "the file is closed");
         }
         if (born != vfs.powerCycles()) {
             throw new NokvException(FailureCode.IO_ERROR, path
                     + ": the file handle is invalid, because it was opened before the power was cut in the simulation");
         }
         if (toWrite && !writable) {
-            throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open read-only");
+            throw NokvException.inFile(FailureCode.IO_ERROR, path, "the file is open read-only");
         }
         return content;
     }
@@ -42,7 +42,7 @@ final class MemFile implements VfsFile {
     private MemNode.Content growingTo(long size) {
         MemNode.Content bytes = use(true);
         if (size > bytes.size() && size - bytes.size() > vfs.freeBytes()) {
-            throw new NokvException(FailureCode.NO_SPACE, path + ": write: no space left");
+            throw NokvException.inFile(FailureCode.NO_SPACE, path, "write: no space left");
         }
         return bytes;
     }

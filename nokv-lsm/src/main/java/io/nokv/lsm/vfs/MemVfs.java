@@ -176,9 +176,9 @@ public final class MemVfs implements Vfs {
 
     private MemNode.Content content(String path, String what) {
         return switch (find(path)) {
-            case null -> throw new NokvException(FailureCode.FILE_NOT_FOUND, path + ": " + what + ": no such file");
+            case null -> throw NokvException.inFile(FailureCode.FILE_NOT_FOUND, path, what + ": no such file");
             case MemNode.Directory _ ->
-                throw new NokvException(FailureCode.IO_ERROR, path + ": " + what + ": is a directory");
+                throw NokvException.inFile(FailureCode.IO_ERROR, path, what + ": is a directory");
             case MemNode.Content content -> content;
         };
     }
@@ -204,7 +204,7 @@ public final class MemVfs implements Vfs {
         }
         MemNode.Content content = content(path, "open");
         if (mode == Mode.CREATE_NEW) {
-            throw new NokvException(FailureCode.FILE_EXISTS, path + ": open: file exists");
+            throw NokvException.inFile(FailureCode.FILE_EXISTS, path, "open: file exists");
         }
         if (mode == Mode.CREATE_OR_TRUNCATE) {
             content.truncate(0);
@@ -226,8 +226,8 @@ public final class MemVfs implements Vfs {
                 change(new Assign(at, name, next));
             }
             if (!(next instanceof MemNode.Directory directory)) {
-                throw new NokvException(FailureCode.FILE_EXISTS,
-                        path + ": cannot create the directory: a file with that name exists");
+                throw NokvException.inFile(FailureCode.FILE_EXISTS,
+                        path, "cannot create the directory: a file with that name exists");
             }
             at = directory;
         }
@@ -284,10 +284,10 @@ public final class MemVfs implements Vfs {
     public synchronized void delete(String path) {
         MemNode node = find(path);
         if (node == null || path.isEmpty()) {
-            throw new NokvException(FailureCode.FILE_NOT_FOUND, path + ": delete: no such file");
+            throw NokvException.inFile(FailureCode.FILE_NOT_FOUND, path, "delete: no such file");
         }
         if (node instanceof MemNode.Directory directory && !directory.current.isEmpty()) {
-            throw new NokvException(FailureCode.IO_ERROR, path + ": delete: directory is not empty");
+            throw NokvException.inFile(FailureCode.IO_ERROR, path, "delete: directory is not empty");
         }
         change(new Assign(directory(VfsPath.parent(path)), VfsPath.name(path), null));
     }
@@ -322,8 +322,8 @@ public final class MemVfs implements Vfs {
     @Override
     public synchronized AutoCloseable lock(String path) {
         if (locks.contains(path)) {
-            throw new NokvException(FailureCode.LOCKED,
-                    path + ": cannot lock the file: it is locked by another opener");
+            throw NokvException.inFile(FailureCode.LOCKED,
+                    path, "cannot lock the file: it is locked by another opener");
         }
         if (find(path) == null) {
             change(new Assign(directory(VfsPath.parent(path)), VfsPath.name(path), new MemNode.Content()));

@@ -223,7 +223,7 @@ final class Posix {
             code = FailureCode.IO_ERROR;
             text = "failed";
         }
-        return new NokvException(code, path + ": " + what + ": " + text + " (errno " + errno + ")");
+        return NokvException.inFile(code, path, what + ": " + text + " (errno " + errno + ")");
     }
 
     static int open(String absolute, String path, int flags) {

@@ -30,7 +30,7 @@ final class RealFile implements VfsFile {
         while (true) {
             int seen = users.get();
             if (seen < 0) {
-                throw new NokvException(FailureCode.CLOSED, path + ": the file is closed");
+                throw NokvException.inFile(FailureCode.CLOSED, path, "the file is closed");
             }
             if (users.compareAndSet(seen, seen + 1)) {
                 return;
@@ -46,7 +46,7 @@ final class RealFile implements VfsFile {
 
     private void enterToWrite() {
         if (!writable) {
-            throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open read-only");
+            throw NokvException.inFile(FailureCode.IO_ERROR, path, "the file is open read-only");
         }
         enter();
     }

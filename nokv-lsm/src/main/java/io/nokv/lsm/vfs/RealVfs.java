@@ -65,13 +65,13 @@ public final class RealVfs implements Vfs {
         try {
             return call.run();
         } catch (NoSuchFileException e) {
-            throw new NokvException(FailureCode.FILE_NOT_FOUND, path + ": " + what + ": no such file", e);
+            throw NokvException.inFile(FailureCode.FILE_NOT_FOUND, path, what + ": no such file", e);
         } catch (IOException e) {
             if (e instanceof FileSystemException failed
                     && String.valueOf(failed.getReason()).startsWith("Too many open files")) {
                 throw new NoDescriptorException(path, what);
             }
-            throw new NokvException(FailureCode.IO_ERROR, path + ": " + what + ": " + e.getMessage(), e);
+            throw NokvException.inFile(FailureCode.IO_ERROR, path, what + ": " + e.getMessage(), e);
         }
     }
 

@@ -198,7 +198,7 @@ final class LogReplay {
     private static NokvException placed(NokvException e, String path, long at) {
         return switch (e.code()) {
             case CORRUPTION, UNSUPPORTED_VERSION ->
-                new NokvException(e.code(), path + " at offset " + at + ": " + e.getMessage(), e);
+                NokvException.atOffset(e.code(), path, at, e.getMessage(), e);
             default -> e;
         };
     }

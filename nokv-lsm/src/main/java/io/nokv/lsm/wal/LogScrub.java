@@ -132,10 +132,7 @@ public final class LogScrub {
                 public void ended(long end) {}
             });
         } catch (NokvException e) {
-            // Every error of the replay starts with the path of a segment.
-            String message = String.valueOf(e.getMessage());
-            int end = message.indexOf(LogFiles.SEGMENT);
-            report.failed(end < 0 ? files.segment(firstSegment) : message.substring(0, end) + LogFiles.SEGMENT, e);
+            report.failed(e.file() == null ? files.segment(firstSegment) : e.file(), e);
         }
     }
 }

@@ -24,7 +24,7 @@ public record Bounds(String field, long whenAbsent, long least, long most) {
             return whenAbsent;
         }
         if (value < least || value > most) {
-            throw new ConfigException("field \"" + field + "\" is " + show(value) + " and must be " + range());
+            throw ConfigException.ofField(field, "is " + show(value) + " and must be " + range());
         }
         return value;
     }

@@ -52,32 +52,32 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
         replaceAfterMillis = REPLACE_AFTER_MILLIS.of(replaceAfterMillis);
         role = role == null ? FULL : role;
         if (zone != null && !ZONE.matcher(zone).matches()) {
-            throw new ConfigException("field \"cluster.zone\" is \"" + zone
+            throw ConfigException.ofField("cluster.zone", "is \"" + zone
                     + "\", but a zone name can have at most 64 letters, digits, dots, hyphens and underscores");
         }
         if (!List.of(FULL, GATEWAY, STORE).contains(role)) {
-            throw new ConfigException("field \"cluster.role\" is \"" + role + "\" and must be \"" + FULL + "\", \""
+            throw ConfigException.ofField("cluster.role", "is \"" + role + "\" and must be \"" + FULL + "\", \""
                     + GATEWAY + "\" or \"" + STORE + "\"");
         }
         if (role.equals(GATEWAY) && (spare || !members.isEmpty())) {
-            throw new ConfigException(
-                    "field \"cluster.role\" is \"" + GATEWAY
+            throw ConfigException.ofField("cluster.role",
+                    "is \"" + GATEWAY
                             + "\", and a gateway never votes; use \"cluster.join\" instead of \"cluster."
                             + (spare ? "spare" : "members") + "\"");
         }
         if (members.size() > MOST_MEMBERS) {
-            throw new ConfigException(
-                    "field \"cluster.members\" lists " + members.size() + " nodes, but the limit is " + MOST_MEMBERS);
+            throw ConfigException.ofField("cluster.members",
+                    "lists " + members.size() + " nodes, but the limit is " + MOST_MEMBERS);
         }
         if (!members.isEmpty() && (node == 0 || !members.containsKey(node))
                 || members.isEmpty() && node != 0 && join.isEmpty()) {
-            throw new ConfigException("field \"cluster.node\" is " + node + " and must be one of \"cluster.members\" "
+            throw ConfigException.ofField("cluster.node", "is " + node + " and must be one of \"cluster.members\" "
                     + new TreeMap<>(members).keySet());
         }
         members.forEach((number, at) -> {
             if (number < 1 || number > MOST_NODE) {
-                throw new ConfigException(
-                        "field \"cluster.members\" has the node id " + number + "; ids must be between 1 and "
+                throw ConfigException.ofField("cluster.members",
+                        "has the node id " + number + "; ids must be between 1 and "
                                 + MOST_NODE);
             }
             parse("cluster.members." + number, at);
@@ -178,6 +178,6 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
             // Said below.
             host = "";
         }
-        throw new ConfigException("field \"" + field + "\" is \"" + address + "\" and must be HOST:PORT");
+        throw ConfigException.ofField(field, "is \"" + address + "\" and must be HOST:PORT");
     }
 }

@@ -183,8 +183,8 @@ public final class ConfigLayers {
     /** The quotas of single users have the units and bounds of those of all users. */
     private static JsonNode quotasByName(JsonNode users) {
         if (!users.isObject() || !users.valueStream().allMatch(JsonNode::isObject)) {
-            throw new ConfigException("field \"" + QUOTAS_BY_NAME
-                    + "\" must be an object with an object for each user: {\"ada\": {\"maxConnections\": 5}}");
+            throw ConfigException.ofField(QUOTAS_BY_NAME,
+                    "must be an object with an object for each user: {\"ada\": {\"maxConnections\": 5}}");
         }
         ObjectNode checked = JsonNodeFactory.instance.objectNode();
         users.properties().forEach(user -> user.getValue().properties().forEach(quota -> {
@@ -214,7 +214,7 @@ public final class ConfigLayers {
         } catch (ArithmeticException e) {
             // Said below.
         }
-        throw new ConfigException("field \"" + bounds.field() + "\" is " + value + " and must be a whole number"
+        throw ConfigException.ofField(bounds.field(), "is " + value + " and must be a whole number"
                 + (!bounds.hasUnit()
                         ? ""
                         : bounds.field().endsWith("Bytes")
@@ -251,7 +251,7 @@ public final class ConfigLayers {
             return tree.isMissingNode() ? null : ConfigJson.section(tree, type);
         } catch (JsonMappingException | InvocationTargetException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            String field = cause.getMessage().replaceAll("(?s)^[^\"]*\"([^\"]*)\".*", "$1");
+            String field = cause instanceof ConfigException wrong ? wrong.field() : "";
             into.add(place(field, section) + cause.getMessage());
             return null;
         } catch (IOException e) {

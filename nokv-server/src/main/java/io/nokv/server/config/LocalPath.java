@@ -29,7 +29,7 @@ public final class LocalPath {
     static String field(String name, String value) {
         String rejection = rejection("field \"" + name + "\"", value);
         if (rejection != null) {
-            throw new ConfigException(rejection);
+            throw new ConfigException(name, rejection);
         }
         return value;
     }

@@ -40,7 +40,7 @@ public record LogSection(String level, Map<String, String> levels, String format
         static Level of(String field, String name) {
             return Arrays.stream(values()).filter(level -> level.toString().equals(name)).findFirst()
                     .orElseThrow(
-                            () -> new ConfigException("field \"" + field + "\" is \"" + name + "\" and must be one of "
+                            () -> ConfigException.ofField(field, "is \"" + name + "\" and must be one of "
                                     + Arrays.stream(values()).map(Level::toString).collect(Collectors.joining(", "))));
         }
 
@@ -56,7 +56,7 @@ public record LogSection(String level, Map<String, String> levels, String format
         format = format == null ? "text" : format;
         slowMillis = SLOW_MILLIS.of(slowMillis);
         if (!format.equals("text") && !format.equals("json")) {
-            throw new ConfigException("field \"log.format\" is \"" + format + "\" and must be text or json");
+            throw ConfigException.ofField("log.format", "is \"" + format + "\" and must be text or json");
         }
         Level.of("log.level", level);
         levels.forEach((name, value) -> Level.of("log.levels." + name, value));

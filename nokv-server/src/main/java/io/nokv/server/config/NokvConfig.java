@@ -64,23 +64,23 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         log = log == null ? new LogSection(null, null, null, null) : log;
         users = users == null ? UsersSection.none() : users;
         if (store.isElsewhere() && !cluster.isAlone()) {
-            throw new ConfigException(
-                    "field \"store.url\" cannot be used in a cluster; "
+            throw ConfigException.ofField("store.url",
+                    "cannot be used in a cluster; "
                             + "to run several servers on one PostgreSQL database, remove the \"cluster\" section and "
                             + "set \"store.active\"");
         }
         if (store.active() && store.peerAddress(listen).getHostString().matches("0\\.0\\.0\\.0|\\[?::0?\\]?")) {
-            throw new ConfigException(
-                    "field \"store.peerAddress\" must be a HOST:PORT that the other active servers can reach; "
+            throw ConfigException.ofField("store.peerAddress",
+                    "must be a HOST:PORT that the other active servers can reach; "
                             + "they cannot connect to " + store.peerAddress(listen).getHostString());
         }
         if (store.active() && tls.isOn() && tls.authority().isEmpty()) {
-            throw new ConfigException(
-                    "field \"tls.authority\" is missing; active servers need it to verify each other's certificates");
+            throw ConfigException.ofField("tls.authority",
+                    "is missing; active servers need it to verify each other's certificates");
         }
         if (tls.isOn() && tls.authority().isEmpty() && !cluster.isAlone()) {
-            throw new ConfigException(
-                    "field \"tls.authority\" is missing; "
+            throw ConfigException.ofField("tls.authority",
+                    "is missing; "
                             + "cluster nodes need it to verify each other's certificates");
         }
     }
@@ -207,8 +207,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             tempFileBytes = TEMP_FILE_BYTES.of(tempFileBytes);
             dialect = dialect == null ? "nokv" : dialect;
             if (!dialect.equals("nokv") && !dialect.equals("postgresql")) {
-                throw new ConfigException(
-                        "field \"jdbc.dialect\" must be \"nokv\" or \"postgresql\", not \"" + dialect + "\"");
+                throw ConfigException.ofField("jdbc.dialect",
+                        "must be \"nokv\" or \"postgresql\", not \"" + dialect + "\"");
             }
         }
 
@@ -274,8 +274,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             mountNames = mountNames != null && mountNames;
             dataPages = dataPages == null ? "local" : dataPages;
             if (!List.of("off", "local", "all").contains(dataPages)) {
-                throw new ConfigException(
-                        "field \"http.dataPages\" is \"" + dataPages + "\" and must be off, local or all");
+                throw ConfigException.ofField("http.dataPages",
+                        "is \"" + dataPages + "\" and must be off, local or all");
             }
         }
 
@@ -303,7 +303,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
 
     private static String text(String field, String value, String whenAbsent) {
         if (value != null && value.isBlank()) {
-            throw new ConfigException("field \"" + field + "\" is empty");
+            throw ConfigException.ofField(field, "is empty");
         }
         return value == null ? whenAbsent : value;
     }

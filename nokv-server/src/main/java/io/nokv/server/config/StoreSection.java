@@ -17,16 +17,16 @@ public record StoreSection(String url, String passwordFile, Boolean active, Stri
         url = url == null ? "" : url;
         passwordFile = passwordFile == null ? "" : LocalPath.field("store.passwordFile", passwordFile);
         if (url.isEmpty() && !passwordFile.isEmpty()) {
-            throw new ConfigException("field \"store.passwordFile\" needs \"store.url\"");
+            throw ConfigException.ofField("store.passwordFile", "needs \"store.url\"");
         }
         active = active != null && active;
         peerAddress = peerAddress == null ? "" : peerAddress;
         if (url.isEmpty() && active) {
-            throw new ConfigException("field \"store.active\" needs \"store.url\"");
+            throw ConfigException.ofField("store.active", "needs \"store.url\"");
         }
         if (!peerAddress.isEmpty()) {
             if (!active) {
-                throw new ConfigException("field \"store.peerAddress\" needs \"store.active\"");
+                throw ConfigException.ofField("store.peerAddress", "needs \"store.active\"");
             }
             parsePeer(peerAddress);
         }
@@ -34,7 +34,7 @@ public record StoreSection(String url, String passwordFile, Boolean active, Stri
             try {
                 PostgresAddress.parse(url);
             } catch (NokvException e) {
-                throw new ConfigException("field \"store.url\" cannot be used: " + e.getMessage());
+                throw ConfigException.ofField("store.url", "cannot be used: " + e.getMessage());
             }
         }
     }

@@ -16,13 +16,14 @@ public record TlsSection(String certificate, String key, String authority, Boole
         authority = authority == null ? "" : LocalPath.field("tls.authority", authority);
         requireClientCertificate = requireClientCertificate != null && requireClientCertificate;
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw new ConfigException("fields \"tls.certificate\" and \"tls.key\" must be set together");
+            throw new ConfigException("tls.certificate",
+                    "fields \"tls.certificate\" and \"tls.key\" must be set together");
         }
         if (certificate.isEmpty() && !authority.isEmpty()) {
-            throw new ConfigException("field \"tls.authority\" needs \"tls.certificate\" and \"tls.key\"");
+            throw ConfigException.ofField("tls.authority", "needs \"tls.certificate\" and \"tls.key\"");
         }
         if (requireClientCertificate && authority.isEmpty()) {
-            throw new ConfigException("field \"tls.requireClientCertificate\" needs \"tls.authority\"");
+            throw ConfigException.ofField("tls.requireClientCertificate", "needs \"tls.authority\"");
         }
     }
 
