@@ -58,7 +58,9 @@ public record Column(String label, String table, Type type, int precision, int s
         BIGINT_ARRAY(BIGINT), OID_ARRAY(OID), REAL_ARRAY(REAL), DOUBLE_ARRAY(DOUBLE), DECIMAL_ARRAY(DECIMAL),
         VARCHAR_ARRAY(VARCHAR), TEXT_ARRAY(TEXT), NAME_ARRAY(NAME), CHAR_ARRAY(CHAR), VARBINARY_ARRAY(VARBINARY),
         TIMESTAMP_ARRAY(TIMESTAMP), LOCAL_TIMESTAMP_ARRAY(LOCAL_TIMESTAMP), DATE_ARRAY(DATE), TIME_ARRAY(TIME),
-        INTERVAL_ARRAY(INTERVAL), JSON_ARRAY(JSON), JSONB_ARRAY(JSONB), INT2VECTOR(SMALLINT), OIDVECTOR(OID);
+        INTERVAL_ARRAY(INTERVAL), JSON_ARRAY(JSON), JSONB_ARRAY(JSONB), INT2VECTOR(SMALLINT), OIDVECTOR(OID),
+        REGCLASS_ARRAY(REGCLASS), REGTYPE_ARRAY(REGTYPE), REGPROC_ARRAY(REGPROC), REGPROCEDURE_ARRAY(REGPROCEDURE),
+        REGNAMESPACE_ARRAY(REGNAMESPACE), REGROLE_ARRAY(REGROLE);
 
         private final Type element;
 
@@ -80,12 +82,13 @@ public record Column(String label, String table, Type type, int precision, int s
             return compareTo(REGCLASS) >= 0 && compareTo(REGROLE) <= 0;
         }
 
+        /** Returns whether this is an array of {@code regclass} or of one of its relatives. */
+        public boolean hasObjectNames() {
+            return element != null && element.isObjectName();
+        }
+
         /** Returns the array type with these elements. An array of arrays has the type of its rows, and one of NULLs holds text. */
         public Type array() {
-            if (isObjectName()) {
-                throw new SqlFailure("0A000", "NOT_SUPPORTED",
-                        "arrays of " + this + " are not supported; cast the elements to text or oid", null);
-            }
             return element != null ? this : this == NULL ? VARCHAR_ARRAY : valueOf(name() + "_ARRAY");
         }
     }

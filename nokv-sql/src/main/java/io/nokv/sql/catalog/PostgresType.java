@@ -19,11 +19,12 @@ public enum PostgresType {
     TIME(1083, 8, 1183, 'D', "time without time zone"), TIMESTAMP(1114, 8, 1115, 'D', "timestamp without time zone"),
     TIMESTAMPTZ(1184, 8, 1185, 'D', "timestamp with time zone"), NUMERIC(1700, -1, 1231, 'N', "numeric"),
     INTERVAL(1186, 16, 1187, 'T', "interval"), JSONB(3802, -1, 3807, 'U', "jsonb"),
-    INT2VECTOR(22, -1, 0, 'A', "int2vector"), OIDVECTOR(30, -1, 0, 'A', "oidvector"), REGPROC(24, 4, 0, 'N', "regproc"),
-    REGPROCEDURE(2202, 4, 0, 'N', "regprocedure"), REGCLASS(2205, 4, 0, 'N', "regclass"),
-    REGTYPE(2206, 4, 0, 'N', "regtype"),
-    REGNAMESPACE(4089, 4, 0, 'N', "regnamespace"), REGROLE(4096, 4, 0, 'N', "regrole"),
-    RECORD(2249, -1, 0, 'P', "record");
+    INT2VECTOR(22, -1, 0, 'A', "int2vector"), OIDVECTOR(30, -1, 0, 'A', "oidvector"),
+    REGPROC(24, 4, 1008, 'N', "regproc"),
+    REGPROCEDURE(2202, 4, 2207, 'N', "regprocedure"), REGCLASS(2205, 4, 2210, 'N', "regclass"),
+    REGTYPE(2206, 4, 2211, 'N', "regtype"),
+    REGNAMESPACE(4089, 4, 4090, 'N', "regnamespace"), REGROLE(4096, 4, 4097, 'N', "regrole"),
+    RECORD(2249, -1, 0, 'P', "record"), TRIGGER(2279, 4, 0, 'P', "trigger");
 
     private static final Map<Integer, PostgresType> BY_OID = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(PostgresType::oid, Function.identity()));

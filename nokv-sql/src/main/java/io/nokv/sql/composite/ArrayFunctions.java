@@ -14,6 +14,7 @@ import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.NamedType;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
@@ -124,11 +125,29 @@ final class ArrayFunctions {
     }
 
     private void subscripts() {
+        table.add(SUBSCRIPT, ArrayFunctions::characterOfName);
         for (int count = 1; count <= ArrayValue.MAX_DIMENSIONS; count++) {
             strict(SUBSCRIPT, ELEMENT, withIntegers(count),
                     (v, _, _) -> ArrayOperations.element(array(v[0]), integers(v)));
             strict(SLICE, ARRAY, withIntegers(2 * count), (v, _, _) -> ArrayOperations.slice(array(v[0]), integers(v)));
         }
+    }
+
+    /** A name is an array of "char" that starts at 0. pg_dump recognizes array types by {@code typname[0]}. */
+    private static @Nullable Resolution characterOfName(Resolver resolver, List<Operand> operands) {
+        if (operands.size() != 2 || operands.getFirst().isUnknown()
+                || NamedType.idOf(resolver.typeOf(operands.getFirst())) != Column.Type.NAME
+                || !Coercions.isImplicit(operands.getLast().id(), Column.Type.INTEGER)) {
+            return null;
+        }
+        return new Resolution(List.of(resolver.type(Column.Type.NAME), resolver.type(Column.Type.INTEGER)),
+                resolver.nullable(resolver.type(Column.Type.CHAR), true), Computed.strict("NAME_SUBSCRIPT", v -> {
+                    int index = integer(v[1]);
+                    return index < 0
+                            ? null
+                            : ((String) v[0]).codePoints().skip(index).mapToObj(Character::toString).findFirst()
+                                    .orElse("");
+                }));
     }
 
     private static List<Slot> withIntegers(int count) {

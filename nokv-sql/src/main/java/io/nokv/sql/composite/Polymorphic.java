@@ -72,7 +72,11 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
         if (common == null) {
             return null;
         }
-        DataType element = DataTypes.of(common);
+        // A function that returns text shows the names of objects, not their OIDs.
+        DataType element = DataTypes.of(common).id().isObjectName() && result.fixed != null
+                && Coercions.baseOf(result.fixed) == Column.Type.VARCHAR
+                        ? DataTypes.of(Column.Type.TEXT)
+                        : DataTypes.of(common);
         List<RelDataType> wanted = parameters.stream().map(slot -> resolver.type(slot.type(element.id()))).toList();
         List<RelDataType> types = new ArrayList<>(wanted);
         for (int i = 0; i < operands.size(); i++) {

@@ -136,7 +136,7 @@ final class TempCommands {
     }
 
     private static Column.Type storable(Column column) {
-        if (column.type().isObjectName()) {
+        if (column.type().isObjectName() || column.type().hasObjectNames()) {
             throw SqlState.NOT_SUPPORTED
                     .failure("a table cannot have a column of type " + column.type() + "; cast the column"
                             + " to text or oid");

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * escapes in LIKE, and each table has the hidden column {@code tableoid}.
  */
 public final class CatalogQueries extends SqlShuttle {
+    /** The key in {@link #scope} of the only table of the innermost query. No alias is empty. */
+    private static final String UNQUALIFIED = "";
+
     /** The system tables of the enclosing queries, by their aliases. */
     private Map<String, SystemTable> scope = Map.of();
 
@@ -89,17 +92,29 @@ public final class CatalogQueries extends SqlShuttle {
         if (call instanceof SqlSelect select && select.getFrom() != null) {
             scope = new HashMap<>(outer);
             declare(select.getFrom());
+            SqlNode only = select.getFrom().getKind() == SqlKind.AS
+                    ? ((SqlCall) select.getFrom()).operand(1)
+                    : select.getFrom();
+            scope.compute(UNQUALIFIED,
+                    (_, _) -> only instanceof SqlIdentifier name ? scope.get(name.names.getLast()) : null);
             select.getSelectList().replaceAll(item -> tableOf(item) == null
                     ? item
                     : SqlStdOperatorTable.AS.createCall(item.getParserPosition(), item,
                             new SqlIdentifier("tableoid", item.getParserPosition())));
         }
-        SqlCall visited = (SqlCall) Objects.requireNonNull(super.visit(call));
+        SqlCall visited = (SqlCall) Objects
+                .requireNonNull(call.getKind() == SqlKind.AS ? visitAliased(call) : super.visit(call));
         scope = outer;
         return visited.getKind() == SqlKind.LIKE && visited.operandCount() == 2
                 ? visited.getOperator().createCall(visited.getParserPosition(), visited.operand(0), visited.operand(1),
                         SqlLiteral.createCharString("\\", visited.getParserPosition()))
                 : visited;
+    }
+
+    /** An alias is no column reference, even if it is {@code tableoid}. */
+    private SqlNode visitAliased(SqlCall call) {
+        call.setOperand(0, call.operand(0).accept(this));
+        return call;
     }
 
     private void declare(SqlNode from) {
@@ -119,8 +134,8 @@ public final class CatalogQueries extends SqlShuttle {
 
     /** Returns the table whose {@code tableoid} the node names, or null. */
     private @Nullable SystemTable tableOf(SqlNode node) {
-        return node instanceof SqlIdentifier name && name.names.size() == 2 && name.names.getLast().equals("tableoid")
-                ? scope.get(name.names.getFirst())
+        return node instanceof SqlIdentifier name && name.names.size() <= 2 && name.names.getLast().equals("tableoid")
+                ? scope.get(name.isSimple() ? UNQUALIFIED : name.names.getFirst())
                 : null;
     }
 

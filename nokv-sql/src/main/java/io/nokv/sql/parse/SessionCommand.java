@@ -40,6 +40,9 @@ public sealed interface SessionCommand extends ParsedStatement {
     /** DISCARD. The target is ALL, PLANS, SEQUENCES or TEMP. */
     record Discard(String target) implements SessionCommand {}
 
+    /** LOCK TABLE in a mode that no supported statement conflicts with. Each table is the text of its name. */
+    record Lock(List<String> tables) implements SessionCommand {}
+
     record Listen(String channel) implements SessionCommand {}
 
     /** UNLISTEN. The channel is null for all. */

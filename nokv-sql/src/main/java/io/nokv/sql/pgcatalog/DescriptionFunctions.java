@@ -14,7 +14,9 @@ import static io.nokv.sql.api.Column.Type.REGTYPE;
 import static io.nokv.sql.api.Column.Type.TEXT;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions that describe catalog objects. As in PostgreSQL, most return NULL for an OID that names no such object. */
@@ -45,7 +48,32 @@ final class DescriptionFunctions {
                 (_, a) -> a.text(0).matches("(?i)utf-?8|unicode") ? Oids.UTF8 : -1);
         options(into, "option_name", option -> option.split("=", 2)[0]);
         options(into, "option_value", option -> option.contains("=") ? option.split("=", 2)[1] : null);
+        into.add("acldefault", Column.Type.TEXT_ARRAY, List.of(Column.Type.CHAR, OID),
+                DescriptionFunctions::defaultAcl);
         into.add("pg_tablespace_location", TEXT, List.of(OID), (_, _) -> "");
+    }
+
+    /** Returns the privileges that PostgreSQL gives a new object of a kind, as the text of ACL items. */
+    private static ArrayValue defaultAcl(CatalogSnapshot catalog, CatalogFunctions.Arguments a) {
+        String kind = a.text(0);
+        String ofOwner = switch (kind) {
+            case "c" -> "";
+            case "r" -> "arwdDxt";
+            case "s" -> "rwU";
+            case "d" -> "CTc";
+            case "f" -> "X";
+            case "L" -> "rw";
+            case "n" -> "UC";
+            case "p" -> "sA";
+            case "t" -> "C";
+            case "l", "F", "S", "T" -> "U";
+            default -> throw SqlState.INVALID_PARAMETER.failure("unrecognized object type abbreviation: " + kind);
+        };
+        String ofPublic = kind.equals("d") ? "Tc" : "flT".contains(kind) ? ofOwner : "";
+        String owner = catalog.role(a.number(1)).map(role -> Identifiers.quote(role.name()))
+                .orElse(Long.toString(a.number(1)));
+        return ArrayValue.of(DataTypes.of(TEXT), Stream.of("=" + ofPublic, owner + "=" + ofOwner)
+                .filter(item -> !item.endsWith("=")).map(item -> item + "/" + owner).toList());
     }
 
     /** Registers a column of {@code pg_options_to_table}, which splits each option at its equals sign. */

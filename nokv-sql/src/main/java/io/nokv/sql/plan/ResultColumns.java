@@ -1,6 +1,7 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.DataTypes;
@@ -63,7 +64,7 @@ final class ResultColumns {
                     }
                     Object[] out = null;
                     for (int i = 0; i < types.length; i++) {
-                        Object value = types[i].isObjectName()
+                        Object value = types[i].isObjectName() || types[i].hasObjectNames()
                                 ? named(row[i], types[i], x)
                                 : conform(
                                         row[i] instanceof Interval interval ? shown(interval, variants[i]) : row[i],
@@ -87,6 +88,9 @@ final class ResultColumns {
     }
 
     private static Object named(Object value, Column.Type type, Frame frame) {
+        if (value instanceof ArrayValue array) {
+            return array.map(array.elementType(), each -> named(each, type.element(), frame));
+        }
         return value instanceof Number oid
                 ? new ObjectNameType.Named(DataTypes.of(type), oid.longValue(),
                         frame.objectNames().name(type, oid.longValue(), frame))

@@ -80,6 +80,8 @@ public final class SettingRegistry {
                     unchanged(oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"))).asReported(),
             of("session_authorization", "", unchanged(TEXT)).asReported(),
             of("role", "none", unchanged(TEXT)),
+            of("default_table_access_method", "heap", unchanged(TEXT)),
+            of("default_tablespace", "", unchanged(TEXT)),
 
             // Every commit is durable and visible on all nodes, which satisfies each level.
             of("synchronous_commit", "on", (name, text, _) -> SettingRules.commitLevel(name, text)),
@@ -91,6 +93,9 @@ public final class SettingRegistry {
             of("extra_float_digits", "1", integer(-15, 3)),
             of("work_mem", "64MB", matching("\\d{1,10} *([kMGT]?B)?")),
             of("tcp_keepalives_idle", "0", matching("\\d{1,10} *(ms|s|min|h|d)?")),
+            of("synchronize_seqscans", "on", BOOLEAN),
+            of("check_function_bodies", "on", BOOLEAN),
+            of("xmloption", "content", oneOf("content", "document")),
             of("quote_all_identifiers", "off", BOOLEAN),
             of("password_encryption", "scram-sha-256", oneOf("md5", "scram-sha-256")));
 

@@ -139,7 +139,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         }
         RelDataType result = resolver.nullable(type(resolver, operand), operand.isNullable());
         RelDataType plain = padded && id.element() == null ? result : NamedType.of(resolver.types(), id);
-        RelDataType source = operand.isUnknown() && operand.text() == null && !id.isObjectName()
+        RelDataType source = operand.isUnknown() && operand.text() == null && !id.isObjectName() && !id.hasObjectNames()
                 ? plain
                 : resolver.typeOf(operand);
         Dialect dialect = resolver.dialect();

@@ -2,17 +2,23 @@ package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.expr.Arithmetic;
 import io.nokv.sql.expr.Casts;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Literals;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexBuilder;
@@ -152,6 +158,14 @@ public final class Coercions {
             return Computed.ofSession(id.name(), (name, frame) -> frame.objectNames().oid(id, (String) name[0], frame))
                     .build(rex, target, List.of(value));
         }
+        if (source != null && source.hasObjectNames() && holdsText(target)) {
+            return cast(rex, mapElements(rex, value, Column.Type.TEXT_ARRAY,
+                    (oid, frame) -> frame.objectNames().name(source.element(), Values.whole(oid), frame)), target);
+        }
+        if (id != null && id.hasObjectNames() && holdsText(from)) {
+            return mapElements(rex, cast(rex, value, NamedType.of(types, Column.Type.TEXT_ARRAY)), id,
+                    (name, frame) -> frame.objectNames().oid(id.element(), (String) name, frame));
+        }
         Casts.Cast cast = Casts.of(from, target, Dialect.of(types));
         if (value instanceof RexLiteral literal && !Casts.usesZone(from, target)) {
             RexNode converted = fold(rex, literal, cast, target);
@@ -165,6 +179,21 @@ public final class Coercions {
         return rex.makeCall(target, new Computed("CAST", false, (call, operands) -> Casts
                 .compile(call.getOperands().getFirst(), operands.getFirst(), target, Dialect.of(types))),
                 List.of(value));
+    }
+
+    private static boolean holdsText(RelDataType type) {
+        return SqlTypeUtil.inCharFamily(Objects.requireNonNullElse(type.getComponentType(), type));
+    }
+
+    /** Converts the elements of an array between OIDs and names, which needs the statement's catalog. */
+    private static RexNode mapElements(RexBuilder rex, RexNode array, Column.Type result,
+            BiFunction<Object, Frame, Object> conversion) {
+        RelDataTypeFactory types = rex.getTypeFactory();
+        DataType element = DataTypes.of(result.element());
+        return Computed.ofSession(NamedType.idOf(array.getType()) + "_TO_" + result,
+                (values, frame) -> ((ArrayValue) values[0]).map(element, each -> conversion.apply(each, frame)))
+                .build(rex, types.createTypeWithNullability(NamedType.of(types, result), array.getType().isNullable()),
+                        List.of(array));
     }
 
     /** Converts a literal now. Only an untyped string fails here; any other fails if it is evaluated, which a CASE may prevent. */

@@ -35,6 +35,9 @@ public record Resolver(RelDataTypeFactory types, boolean lenient) {
     public RelDataType printedType(Operand operand) {
         RelDataType type = typeOf(operand);
         Column.Type id = NamedType.idOf(type);
+        if (id != null && id.hasObjectNames()) {
+            return type(Column.Type.TEXT_ARRAY);
+        }
         return id != null && id.isObjectName() ? type(Column.Type.VARCHAR) : type;
     }
 

@@ -20,7 +20,7 @@ final class SessionCommandParser {
             rule("RELEASE", parser -> new SessionCommand.Release(parser.nameAfterOptional("SAVEPOINT"))),
             rule("SET", SessionCommandParser::set), rule("RESET", SessionCommandParser::reset),
             rule("SHOW", parser -> new SessionCommand.Show(parser.in.accept("ALL") ? null : parser.shownName())),
-            rule("DISCARD", SessionCommandParser::discard),
+            rule("DISCARD", SessionCommandParser::discard), rule("LOCK", SessionCommandParser::lock),
             rule("LISTEN", parser -> new SessionCommand.Listen(parser.in.name())),
             rule("UNLISTEN", SessionCommandParser::unlisten),
             rule("PREPARE", SessionCommandParser::prepare), rule("EXECUTE", SessionCommandParser::execute),
@@ -99,6 +99,22 @@ final class SessionCommandParser {
             return new SessionCommand.RollbackTo(nameAfterOptional("SAVEPOINT"));
         }
         return new SessionCommand.End(commit, !in.accept("AND", "NO", "CHAIN") && in.accept("AND", "CHAIN"));
+    }
+
+    private SessionCommand lock() {
+        in.accept("TABLE");
+        List<String> tables = in.list(() -> {
+            in.accept("ONLY");
+            Token first = in.peek();
+            in.tableName();
+            return in.textFrom(first);
+        });
+        if (!in.accept("IN", "ACCESS", "SHARE", "MODE") && !in.accept("IN", "ROW", "SHARE", "MODE")
+                && !in.accept("IN", "ROW", "EXCLUSIVE", "MODE")) {
+            throw in.unsupported("LOCK in a mode that blocks other sessions");
+        }
+        in.accept("NOWAIT");
+        return new SessionCommand.Lock(tables);
     }
 
     /** Reads a name that may follow a keyword. The keyword alone is the name. */

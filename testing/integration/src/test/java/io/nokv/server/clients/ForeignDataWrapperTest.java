@@ -36,6 +36,8 @@ class ForeignDataWrapperTest {
                     rows(local, "SELECT attname, format_type(atttypid, atttypmod), attnotnull FROM pg_attribute"
                             + " WHERE attrelid = 'dentries'::regclass AND attnum IN (1, 2) ORDER BY attnum"));
             read(local);
+            execute(local, "ALTER SERVER nokv OPTIONS (ADD use_remote_estimate 'true')");
+            read(local);
             write(local, rows(nokv, "SELECT INODE_OF('/out')").getFirst());
             assertEquals(List.of("kept|7"),
                     rows(nokv, "SELECT name, size FROM entries WHERE parent = INODE_OF('/out')"));

@@ -94,8 +94,46 @@ class StockClientsTest {
 
     @Test
     @Tag(Tier.SLOW)
-    void pandas() throws InterruptedException {
-        run("reflect read write typo", conda("python", "python"), "with_pandas.py");
+    void sqlAlchemy21() throws InterruptedException {
+        run(ALL_STEPS, conda("frameworks", "python"), "with_sqlalchemy.py", "psycopg");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"python", "frameworks"})
+    @Tag(Tier.SLOW)
+    void pandas(String environment) throws InterruptedException {
+        run("reflect read write typo", conda(environment, "python"), "with_pandas.py");
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void django() throws InterruptedException {
+        run("connect reflect read write savepoint typo", conda("frameworks", "python"), "with_django.py");
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void ibis() throws InterruptedException {
+        run("connect reflect read join write typo", conda("frameworks", "python"), "with_ibis.py");
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void pgcli() throws InterruptedException {
+        run("connect reflect complete read write", conda("frameworks", "python"), "with_pgcli.py");
+    }
+
+    @Test
+    void pgDump() throws InterruptedException {
+        Programs.require("pg_dump", "pg_dump", "--version");
+        run("dump restore", Programs.python("subprocess"), "with_pg_dump.py", "pg_dump");
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void pgDump18() throws InterruptedException {
+        run("dump dump_everything", Programs.python("subprocess"), "with_pg_dump.py", conda("postgresql", "pg_dump"),
+                "all");
     }
 
     @Test
