@@ -91,7 +91,12 @@ class BlockListingTest {
 
     private static @Nullable String bound(Random random, List<String> paths) {
         String path = paths.get(random.nextInt(paths.size()));
-        return random.nextInt(3) == 0 ? null : path.substring(0, random.nextInt(path.length() + 1));
+        return switch (random.nextInt(4)) {
+            case 0 -> null;
+            // This sorts between a directory and its entries.
+            case 1 -> path.substring(0, path.lastIndexOf('/')) + ".";
+            default -> path.substring(0, random.nextInt(path.length() + 1));
+        };
     }
 
     @Test
