@@ -28,7 +28,7 @@ import java.util.List;
  * That lookup still follows the rows, so a stale hint only costs the reads behind it.
  */
 public final class DirectoryCache {
-    private static final long MIN_BYTES = 8 << 20;
+    private static final long MIN_BYTES = 7 << 20;
     /** The heap size of a {@link Name} and a {@link Directory}, without the bytes of the name. */
     private static final int ENTRY_BYTES = 80;
 
@@ -53,7 +53,7 @@ public final class DirectoryCache {
     private final boolean hasOnlyHints;
     private final BoundedCache<Name, Directory> directories;
 
-    /** Creates a cache with a memory limit, which it raises to at least 8 MiB. */
+    /** Creates a cache with a memory limit, which it raises to at least 7 MiB. */
     public DirectoryCache(TxnRunner runner, long limitBytes) {
         this.runner = runner;
         this.hasOnlyHints = runner.isDistributed();
