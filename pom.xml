@@ -36,6 +36,7 @@
     <module>testing/simulator</module>
     <module>examples</module>
     <module>testing/compatibility</module>
+    <module>testing/postgres</module>
     <module>benchmark/peers</module>
     <module>benchmark</module>
     <module>testing/system</module>

@@ -164,7 +164,7 @@ build() { # the modules to build, with those they need; is_done: what says that 
 benchmarks_are_built() {
   is_built && [ -r "$benchmark_class_path_file" ] &&
     [ -z "$(find "$root/benchmark/pom.xml" "$root/benchmark/src/main" "$root/benchmark/peers/pom.xml" \
-      "$root/benchmark/peers/src/main" "$state/built" \
+      "$root/benchmark/peers/src/main" "$root/testing/postgres/src/main" "$state/built" \
       -newer "$benchmark_class_path_file" -print 2>/dev/null | head -n 1)" ]
 }
 

@@ -1,6 +1,5 @@
 package io.nokv.benchmark.namespace;
 
-import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
@@ -9,6 +8,7 @@ import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.PostgresStore;
+import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;

@@ -1,7 +1,7 @@
 package io.nokv.benchmark.sql;
 
-import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

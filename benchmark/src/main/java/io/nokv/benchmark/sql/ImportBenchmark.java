@@ -1,12 +1,12 @@
 package io.nokv.benchmark.sql;
 
-import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.TreeImport;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.nokv.benchmark.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;

@@ -1,6 +1,6 @@
 package io.nokv.benchmark.sql;
 
-import io.nokv.benchmark.postgres.PostgresServer;
+import io.nokv.testing.postgres.PostgresServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;

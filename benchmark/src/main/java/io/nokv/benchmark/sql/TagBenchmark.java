@@ -1,8 +1,8 @@
 package io.nokv.benchmark.sql;
 
-import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.server.cli.Main;
+import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.nokv.benchmark.sql;
 
-import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.tree.RealisticTree;
 import io.nokv.benchmark.tree.TreeEntry;
+import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;

@@ -1,2 +1,0 @@
-/** The PostgreSQL server that benchmarks and differential tests start. */
-package io.nokv.benchmark.postgres;

@@ -1,2 +1,0 @@
-/** Clusters of real processes under faults. */
-package io.nokv.benchmark.cluster;

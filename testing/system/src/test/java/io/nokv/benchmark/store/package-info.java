@@ -1,2 +1,0 @@
-/** Tests of servers that keep the namespace in a PostgreSQL database. */
-package io.nokv.benchmark.store;

@@ -1,0 +1,142 @@
+package io.nokv.system.answers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.nokv.testing.Tier;
+import io.nokv.testing.postgres.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * SQLite's sqllogictest against temporary tables. An answer is right if the file or PostgreSQL has it; a rejected query is unanswered.
+ * {@code -Dnokv.queries} is the number of queries that are drawn from each file, and {@code -Dnokv.files} the size of the sample of files.
+ */
+final class SqlLogicTest {
+    private static final int QUERIES = Integer.getInteger("nokv.queries", Tier.size(20, 500));
+    private static final int FILES = Integer.getInteger("nokv.files", Tier.size(2, 12));
+    private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", System.nanoTime()));
+    private static final int SECONDS = 30;
+
+    private static PostgresServer server;
+
+    private final Random random = new Random(SEED);
+    private final List<String> wrong = new ArrayList<>();
+    private final Map<String, Integer> rejected = new TreeMap<>();
+    private int asked;
+    private int answered;
+
+    @BeforeAll
+    static void start() throws SQLException {
+        assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
+        // As in production: Calcite has assertions that its own rewritings break.
+        ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
+        server = PostgresServer.start(Path.of("target", "postgres-logic"),
+                Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off"));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @Test
+    void select1To5() throws IOException, SQLException {
+        for (int number = 1; number <= 5; number++) {
+            run(LogicScript.read("test/select" + number + ".test"));
+        }
+        assertEquals(List.of(), wrong, "seed " + SEED);
+        assertTrue(answered >= 0.95 * asked, () -> "seed " + SEED + ": " + answered + " of " + asked + "; " + rejected);
+    }
+
+    @Test
+    void aSampleOfTheOtherFiles() throws IOException, SQLException {
+        // The evidence files are about SQLite's own statements, and the files of many rows take long to load.
+        List<String> names = new ArrayList<>(LogicScript.names().stream()
+                .filter(name -> name.matches("test/(random/.*|index/\\w+/10{0," + Tier.size(1, 3) + "}/.*)")).toList());
+        Collections.shuffle(names, random);
+        for (String name : names.subList(0, FILES)) {
+            run(LogicScript.read(name));
+        }
+        assertEquals(List.of(), wrong, "seed " + SEED);
+    }
+
+    private void run(LogicScript script) throws SQLException {
+        long left = script.steps().stream().filter(LogicScript.Step::isQuery).count();
+        int wanted = QUERIES;
+        // PostgreSQL runs the statements only when it is needed to judge an answer.
+        List<LogicScript.Step> pending = new ArrayList<>();
+        try (Connection nokv = DriverManager.getConnection("jdbc:nokv:mem:logic;dialect=postgresql");
+                Connection postgres = server.connect(Map.of())) {
+            for (int i = 0; i < script.steps().size() && wanted > 0 && left > 0; i++) {
+                LogicScript.Step step = script.steps().get(i);
+                if (!step.isQuery()) {
+                    pending.add(step);
+                    if (!execute(nokv, step).equals(step.expected())) {
+                        rejected.merge("the rest of " + script.name() + " after " + step.sql(), 1, Integer::sum);
+                        asked += (int) Math.min(wanted, left);
+                        break;
+                    }
+                } else if (random.nextLong(left--) < wanted) {
+                    wanted--;
+                    check(step, nokv, postgres, pending);
+                }
+            }
+        }
+        System.out.println(script.name() + ": so far " + answered + " of " + asked + " right, " + wrong.size()
+                + " wrong; rejected: " + rejected);
+    }
+
+    private void check(LogicScript.Step query, Connection nokv, Connection postgres, List<LogicScript.Step> pending) {
+        asked++;
+        List<String> ours = execute(nokv, query);
+        if (ours.equals(query.expected())) {
+            answered++;
+            return;
+        }
+        pending.forEach(statement -> execute(postgres, statement));
+        pending.clear();
+        List<String> theirs = execute(postgres, query);
+        if (isFailure(ours) && !ours.getLast().startsWith("XX")) {
+            rejected.merge(isFailure(theirs) ? "also by PostgreSQL" : ours.getLast(), 1, Integer::sum);
+        } else if (ours.equals(theirs)) {
+            answered++;
+        } else {
+            wrong.add("\n" + query.sql() + "\ngives " + ours + ", PostgreSQL " + theirs + ", the file "
+                    + query.expected());
+        }
+    }
+
+    private static boolean isFailure(List<String> answer) {
+        return answer.size() == 2 && answer.getFirst().equals("error");
+    }
+
+    private static List<String> execute(Connection connection, LogicScript.Step step) {
+        try (Statement statement = connection.createStatement()) {
+            statement.setQueryTimeout(SECONDS);
+            return statement.execute(step.sql()) ? step.answer(statement.getResultSet()) : List.of("ok");
+        } catch (SQLException e) {
+            return step.isQuery()
+                    ? List.of("error",
+                            e.getSQLState() + " "
+                                    + e.getMessage().lines().findFirst().orElse("").replaceAll(" \\(line.*", ""))
+                    : List.of("error");
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.nokv.system.expressions;
+
+import io.nokv.sql.type.Dialect;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One thread's sessions with both servers, for one dialect and time zone. */
+final class Sessions implements AutoCloseable {
+    enum Verdict {
+        SAME,
+        /** PostgreSQL rejects the statement, and NoKV does too or accepts it as an extension. */
+        INVALID,
+        /** PostgreSQL reports a number out of range or a division by zero where NoKV answers. */
+        UNCHECKED, REJECTED, WRONG, INTERNAL
+    }
+
+    record Outcome(Node.Call statement, Node.Sql sql, Result nokv, Result postgres, Verdict verdict) {
+        @Override
+        public String toString() {
+            return verdict + " " + sql.nokv()
+                    + sql.parameters().stream()
+                            .map(each -> " [" + (each.declared() ? each.type().sql() : "?") + " " + each.value() + "]")
+                            .collect(Collectors.joining())
+                    + (sql.nokv().equals(sql.postgres()) ? "" : "\n  as " + sql.postgres()) + "\n  NoKV: " + nokv
+                    + "\n  PostgreSQL: " + postgres;
+        }
+    }
+
+    /** The ports of NoKV's two SQL endpoints and of PostgreSQL. */
+    record Ports(int jdbc, int wire, int postgres) {}
+
+    private static final int MAX_SIMPLIFICATIONS = 60;
+
+    private final Dialect dialect;
+    private final ZoneId zone;
+    private final WireClient postgres;
+    private final WireClient wire;
+    private final JdbcClient jdbc;
+    private final Map<String, ByteBuffer> binaryForms = new HashMap<>();
+
+    Sessions(Ports ports, Dialect dialect, String zone) throws IOException, SQLException {
+        this.dialect = dialect;
+        this.zone = ZoneId.of(zone);
+        postgres = new WireClient(ports.postgres(),
+                Map.of("user", "postgres", "database", "expressions", "timezone", zone));
+        wire = new WireClient(ports.wire(), Map.of("user", "test", "timezone", zone, Dialect.SETTING, dialect.label()));
+        jdbc = new JdbcClient(ports.jdbc(), dialect, zone);
+    }
+
+    Outcome compare(Node.Call statement, boolean overJdbc, boolean binary) throws IOException {
+        Node.Sql sql = Node.Sql.of(statement);
+        List<WireClient.Bound> parameters = new ArrayList<>();
+        for (Node.Parameter parameter : sql.parameters()) {
+            parameters.add(bind(parameter, overJdbc, binary));
+        }
+        // The dialects return some values in different types, whose binary forms cannot be compared.
+        boolean binaryResults = binary && dialect == Dialect.POSTGRESQL;
+        postgres.send(sql.postgres(), parameters, binaryResults);
+        if (!overJdbc) {
+            wire.send(sql.nokv(), parameters, binaryResults);
+        }
+        Result actual = overJdbc ? jdbc.run(sql) : wire.receive();
+        Result expected = postgres.receive();
+        return new Outcome(statement, sql, actual, expected,
+                judge(actual, expected, new Agreement(dialect, zone, overJdbc, binaryResults)));
+    }
+
+    private WireClient.Bound bind(Node.Parameter parameter, boolean overJdbc, boolean binary) throws IOException {
+        String value = parameter.value();
+        // The test's JDBC client gives NULL no type.
+        int oid = parameter.declared() && !(overJdbc && value == null) ? parameter.type().oid() : 0;
+        if (value == null || !binary || oid == 0) {
+            return new WireClient.Bound(oid, false, value == null ? null : StandardCharsets.UTF_8.encode(value));
+        }
+        String query = "SELECT '" + value.replace("'", "''") + "'::" + parameter.type().sql();
+        if (!binaryForms.containsKey(query)) {
+            binaryForms.put(query,
+                    ByteBuffer.wrap(HexFormat.of().parseHex(postgres.run(query, true).rows().getFirst().getFirst())));
+        }
+        return new WireClient.Bound(oid, true, binaryForms.get(query));
+    }
+
+    private static Verdict judge(Result nokv, Result postgres, Agreement agreement) {
+        if (nokv.failed()
+                && (nokv.state().startsWith("XX") || nokv.state().length() != 5 || nokv.state().equals("00000"))) {
+            return Verdict.INTERNAL;
+        }
+        if (postgres.failed()) {
+            return !nokv.failed() && Set.of("22003", "22008", "22012").contains(postgres.state())
+                    ? Verdict.UNCHECKED
+                    : Verdict.INVALID;
+        }
+        if (nokv.failed()) {
+            return Verdict.REJECTED;
+        }
+        return agreement.holds(nokv, postgres) ? Verdict.SAME : Verdict.WRONG;
+    }
+
+    /** Returns the outcome of the simplest statement that has the same verdict. */
+    Outcome simplify(ExpressionGrammar grammar, Outcome found, boolean overJdbc, boolean binary) throws IOException {
+        Outcome simplest = found;
+        int attempts = 0;
+        for (Outcome before = null; !simplest.equals(before);) {
+            before = simplest;
+            for (Node.Call step : StatementGenerator.simplifications(grammar, before.statement())) {
+                if (!step.operands().equals(before.statement().operands()) && attempts++ < MAX_SIMPLIFICATIONS) {
+                    Outcome next = compare(step, overJdbc, binary);
+                    if (next.verdict() == found.verdict()) {
+                        simplest = next;
+                        break;
+                    }
+                }
+            }
+        }
+        return simplest;
+    }
+
+    @Override
+    public void close() throws IOException, SQLException {
+        try (postgres; wire) {
+            jdbc.close();
+        }
+    }
+}
