@@ -12,7 +12,6 @@ import io.nokv.sql.typing.TypedValidator;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -126,8 +125,8 @@ public abstract class ParameterValidator extends TypedValidator {
                     && call.operand(0) instanceof SqlDynamicParam tested) {
                 parameters.ignore(tested);
                 assign(tested, unknownType);
-            } else if (call.isA(Set.of(SqlKind.PRECEDING, SqlKind.FOLLOWING))) {
-                inferUnknownTypes(type(Column.Type.BIGINT), scope, call.operand(0));
+            } else if (call instanceof SqlWindow window) {
+                frames().validate(resolveWindow(window, scope), scope);
             } else if (call.getOperator().isAggregator() || call.getKind() == SqlKind.FILTER) {
                 hintArguments(call, scope);
             } else if (call.isA(Set.of(SqlKind.IN, SqlKind.NOT_IN, SqlKind.SOME, SqlKind.ALL))
@@ -266,14 +265,27 @@ public abstract class ParameterValidator extends TypedValidator {
 
     @Override
     public void validateWindow(SqlNode windowOrName, SqlValidatorScope scope, @Nullable SqlCall call) {
-        SqlWindow window = resolveWindow(windowOrName, scope);
-        for (SqlNode bound : new SqlNode[]{window.getLowerBound(), window.getUpperBound()}) {
-            if (bound instanceof SqlCall offset && offset.operand(0) instanceof SqlDynamicParam rows
-                    && typeOf(rows) == null) {
-                assign(rows, type(Column.Type.BIGINT));
-            }
+        SqlWindow resolved = resolveWindow(windowOrName, scope);
+        SqlWindow written = windowOrName instanceof SqlIdentifier name
+                ? getWindowByName(name, scope)
+                : (SqlWindow) windowOrName;
+        WindowFrames.withOrder(written, resolved, () -> super.validateWindow(windowOrName, scope, call));
+        frames().validate(resolved, scope);
+    }
+
+    @Override
+    protected void validateWindowClause(SqlSelect select) {
+        if (!select.getWindowList().isEmpty()) {
+            frames().validateDeclarations(select.getWindowList(), getFromScope(select));
         }
-        super.validateWindow(windowOrName, scope, call);
+    }
+
+    private WindowFrames frames() {
+        return new WindowFrames(this, (parameter, wanted) -> {
+            if (typeOf(parameter) == null) {
+                assign(parameter, type(wanted));
+            }
+        });
     }
 
     /** A parameter that is a whole column of a set operation takes the type of that column in another operand. */

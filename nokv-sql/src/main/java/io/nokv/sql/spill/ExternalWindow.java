@@ -5,12 +5,15 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.window.PartitionEvaluator;
 import io.nokv.sql.exec.window.Window;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Window functions over an external sort. Only one partition has to fit into memory. */
+/** Window functions over an external sort. Neither the input nor a partition has to fit into memory. */
 public final class ExternalWindow {
     private ExternalWindow() {}
 
@@ -18,7 +21,8 @@ public final class ExternalWindow {
     public static Operator of(Operator input, List<Window.Group> groups) {
         Operator rows = input;
         for (Window.Group group : groups) {
-            Operator sorted = new ExternalSort(rows, group.partition());
+            RowOrder order = orderOf(group);
+            Operator sorted = order.keys().isEmpty() ? rows : new ExternalSort(rows, order);
             rows = x -> new Partitions(sorted.open(x), group, x);
         }
         return rows;
@@ -33,68 +37,87 @@ public final class ExternalWindow {
         RowOrder byNumber = SortedRows.byFields(IntStream.of(width));
         Operator rows = SortedRows.numbered(input);
         for (Window.Group group : groups) {
-            rows = new ExternalSort(of(rows, List.of(group)), byNumber);
+            rows = of(rows, List.of(group));
+            rows = orderOf(group).keys().isEmpty() ? rows : new ExternalSort(rows, byNumber);
         }
         int total = width + 1 + groups.stream().mapToInt(group -> group.calls().size()).sum();
         return RowOperators.fields(rows, IntStream.range(0, total).filter(field -> field != width).toArray());
     }
 
+    private static RowOrder orderOf(Window.Group group) {
+        return new RowOrder(Stream.concat(group.partition().keys().stream(), group.order().keys().stream()).toList());
+    }
+
+    /** Buffers one partition of the sorted input at a time, and returns its rows with their results. */
     private static final class Partitions implements Cursor {
         private final Cursor input;
         private final Window.Group group;
         private final Execution x;
-        private Cursor partition = Cursor.empty();
+        private final BufferedPartition partition;
+        private @Nullable PartitionEvaluator evaluator;
+        /** The first row of the next partition. */
         private Object @Nullable [] ahead;
-        private long held;
+        private boolean isExhausted;
 
         Partitions(Cursor input, Window.Group group, Execution x) {
             this.input = input;
             this.group = group;
             this.x = x;
+            this.partition = new BufferedPartition(x);
         }
 
         @Override
         public Object @Nullable [] next() {
-            Object[] row = partition.next();
-            if (row != null) {
-                return row;
+            while (true) {
+                PartitionEvaluator current = evaluator;
+                Object[] row = current == null ? null : current.advance();
+                if (current != null && row != null) {
+                    return withResults(row, current);
+                }
+                endPartition();
+                if (isExhausted) {
+                    return null;
+                }
+                readPartition();
             }
-            x.budget().release(held);
-            held = 0;
-            ahead = ahead == null ? input.next() : ahead;
-            Object[] first = ahead;
-            if (first == null) {
-                return null;
-            }
-            long used = x.budget().used();
-            partition = new Window(_ -> rowsLike(first), List.of(group)).open(x);
-            row = partition.next();
-            held = x.budget().used() - used;
-            return row;
         }
 
-        private Cursor rowsLike(Object[] first) {
-            return new Cursor() {
-                @Override
-                public Object @Nullable [] next() {
-                    Object[] row = ahead;
-                    if (row == null || group.partition().compare(first, row) != 0) {
-                        return null;
-                    }
-                    ahead = input.next();
-                    return row;
-                }
+        private Object[] withResults(Object[] row, PartitionEvaluator current) {
+            Object[] output = Arrays.copyOf(row, row.length + group.calls().size());
+            for (int call = 0; call < group.calls().size(); call++) {
+                output[row.length + call] = current.result(call);
+            }
+            return output;
+        }
 
-                @Override
-                public void close() {}
-            };
+        private void readPartition() {
+            Object[] first = ahead == null ? input.next() : ahead;
+            Object[] row = first;
+            while (first != null && row != null && group.partition().compare(first, row) == 0) {
+                x.tick();
+                partition.add(row);
+                row = input.next();
+            }
+            ahead = row;
+            isExhausted = row == null;
+            evaluator = new PartitionEvaluator(group, partition, x);
+        }
+
+        private void endPartition() {
+            if (evaluator != null) {
+                evaluator.close();
+                evaluator = null;
+            }
+            partition.clear();
         }
 
         @Override
         public void close() {
-            partition = Cursor.empty();
+            isExhausted = true;
             ahead = null;
-            input.close();
+            try (input; partition) {
+                endPartition();
+            }
         }
     }
 }

@@ -122,7 +122,7 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
                 : rex.ensureType(type, Coercions.cast(rex, converted, type), false);
     }
 
-    static boolean isUntypedLiteral(SqlNode node) {
+    public static boolean isUntypedLiteral(SqlNode node) {
         return node instanceof SqlCharStringLiteral || SqlUtil.isNullLiteral(node, false);
     }
 

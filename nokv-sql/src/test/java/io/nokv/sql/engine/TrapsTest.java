@@ -268,7 +268,7 @@ final class TrapsTest {
                 + ") b(i), (VALUES " + many + ") c(i))";
         try (NokvSqlEngine diskless = NokvSqlEngine.open(sql.fs.namespace(), sql.ports, Long.MAX_VALUE, 0, null);
                 SqlSession session = diskless.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, ""))) {
-            assertEquals("53200", sql.failure(session, "SELECT t, row_number() OVER () FROM " + huge).sqlState());
+            assertEquals("53400", sql.failure(session, "SELECT t, row_number() OVER () FROM " + huge).sqlState());
             assertEquals("53400",
                     sql.failure(session, "SELECT t, row_number() OVER (PARTITION BY t) FROM " + huge).sqlState());
             assertEquals("53400", sql.failure(session, "SELECT * FROM " + huge + " ORDER BY t").sqlState());

@@ -43,6 +43,15 @@ public final class Accumulators {
             }
         }
 
+        /**
+         * Removes a row that was added, for a moving window frame. At least one row remains.
+         *
+         * @return false if the result would not be exact. The state must then be discarded
+         */
+        default boolean remove(Object[] arguments) {
+            return false;
+        }
+
         /** Returns the state as a value or as nested arrays of values. Only for a call that is mergeable. */
         default Object partial() {
             return result();
@@ -99,6 +108,12 @@ public final class Accumulators {
             }
 
             @Override
+            public boolean remove(Object[] arguments) {
+                count--;
+                return true;
+            }
+
+            @Override
             public Object result() {
                 return count;
             }
@@ -150,6 +165,17 @@ public final class Accumulators {
             @Override
             public boolean isAdditive() {
                 return true;
+            }
+
+            @Override
+            public boolean remove(Object[] arguments) {
+                if (other != null) {
+                    return false;
+                }
+                long before = whole;
+                long value = ((Number) arguments[0]).longValue();
+                whole -= value;
+                return ((before ^ value) & (before ^ whole)) >= 0;
             }
 
             private void addWhole(long value) {
@@ -292,6 +318,19 @@ public final class Accumulators {
                 double delta = x - mean;
                 mean += delta / count;
                 squares += delta * (x - mean);
+            }
+
+            @Override
+            public boolean remove(Object[] arguments) {
+                if (variance || !whole) {
+                    return false;
+                }
+                long before = wholeSum;
+                long value = ((Number) arguments[0]).longValue();
+                wholeSum -= value;
+                count--;
+                mean = (double) wholeSum / count;
+                return ((before ^ value) & (before ^ wholeSum)) >= 0;
             }
 
             @Override

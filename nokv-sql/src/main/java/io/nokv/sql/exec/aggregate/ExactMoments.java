@@ -32,6 +32,18 @@ public final class ExactMoments implements Accumulators.Accumulator {
         }
     }
 
+    /** Removes only an integer, because the scale of the result depends on those of the remaining values. */
+    @Override
+    public boolean remove(Object[] arguments) {
+        BigDecimal value = Values.decimal((Number) arguments[0]);
+        count--;
+        sum = sum.subtract(value);
+        if (variance) {
+            squares = squares.subtract(value.multiply(value));
+        }
+        return value.scale() == 0;
+    }
+
     @Override
     public Object partial() {
         return new Object[]{count, sum, squares};

@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.physical;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.composite.CollectingAggregate;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Operator;
@@ -9,12 +10,16 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.spill.ExternalWindow;
 import io.nokv.sql.spill.Spilling;
+import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.logical.LogicalWindow;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.rex.RexWindowBound;
 import org.apache.calcite.rex.RexWindowExclusion;
@@ -47,21 +52,19 @@ final class WindowLowering {
                 calls.add(call(call, arguments));
                 shown.add(call.getOperator().getName());
             }
-            Window.Frame frame = new Window.Frame(group.isRows, bound(group.lowerBound, window, fields, group),
-                    bound(group.upperBound, window, fields, group));
+            Window.Frame frame = new Window.Frame(group.isRows, bound(group.lowerBound, window, fields),
+                    bound(group.upperBound, window, fields), keyType(group, window));
             RowOrder partition = new RowOrder(
                     group.keys.toList().stream().map(k -> new RowOrder.Key(k, false, false)).toList());
             groups.add(new Window.Group(partition, Lowering.order(group.orderKeys), frame, calls));
         }
         Operator rows = input.operator();
         Operator inMemory = new Window(rows, groups);
-        // Each partition must fit into memory, so a window over all rows gains nothing from a file.
-        boolean maySpill = window.groups.stream().noneMatch(group -> group.keys.isEmpty());
         boolean ordered = input.ordering().requested();
         Operator external = ordered ? ExternalWindow.inOrder(rows, fields, groups) : ExternalWindow.of(rows, groups);
         return new PlanNode("Window", String.join(", ", shown), List.of(input), window.getRowType(), input.rows(),
                 ordered ? RowOrdering.REQUESTED : RowOrdering.NONE,
-                maySpill ? new Spilling(inMemory, external) : inMemory);
+                new Spilling(inMemory, external));
     }
 
     /** The fields of the input that it or anybody above looks at. */
@@ -72,6 +75,7 @@ final class WindowLowering {
         for (LogicalWindow.Group group : window.groups) {
             needed.addAll(group.keys);
             group.orderKeys.getFieldCollations().forEach(field -> needed.set(field.getFieldIndex()));
+            needed.addAll(RelOptUtil.InputFinder.bits(offsets(group), null).intersect(ImmutableBitSet.range(fields)));
             group.aggCalls.forEach(call -> needed.addAll(
                     RelOptUtil.InputFinder.bits(call.getOperands(), null).intersect(ImmutableBitSet.range(fields))));
         }
@@ -80,9 +84,25 @@ final class WindowLowering {
 
     /** Fields behind the input's are the window's constants. */
     private static RexNode constant(RexNode node, LogicalWindow window, int fields) {
-        return node instanceof RexInputRef ref && ref.getIndex() >= fields
-                ? window.constants.get(ref.getIndex() - fields)
-                : node;
+        return node.accept(new RexShuttle() {
+            @Override
+            public RexNode visitInputRef(RexInputRef ref) {
+                return ref.getIndex() >= fields ? window.constants.get(ref.getIndex() - fields) : ref;
+            }
+        });
+    }
+
+    private static List<RexNode> offsets(LogicalWindow.Group group) {
+        return Stream.of(group.lowerBound, group.upperBound).map(RexWindowBound::getOffset).filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Returns the type of the sort key of a RANGE frame with an offset, and null for other frames. */
+    private static Column.Type keyType(LogicalWindow.Group group, LogicalWindow window) {
+        return group.isRows || offsets(group).isEmpty()
+                ? null
+                : NamedType.idOf(window.getInput().getRowType().getFieldList()
+                        .get(group.orderKeys.getKeys().getFirst()).getType());
     }
 
     private static Window.Call call(LogicalWindow.RexWinAggCall call, List<Expr> arguments) {
@@ -110,17 +130,12 @@ final class WindowLowering {
                         : AggregateLowering.function(call.getKind(), call.getOperator().getName(), call.getType()));
     }
 
-    private static Window.Bound bound(RexWindowBound bound, LogicalWindow window, int fields,
-            LogicalWindow.Group group) {
+    private static Window.Bound bound(RexWindowBound bound, LogicalWindow window, int fields) {
         if (bound.isUnbounded()) {
             return new Window.Bound(bound.isPreceding() ? Window.Edge.START : Window.Edge.END, null);
         }
         if (bound.isCurrentRow()) {
             return new Window.Bound(Window.Edge.CURRENT, null);
-        }
-        if (!group.isRows) {
-            throw SqlState.NOT_SUPPORTED.failure(
-                    "RANGE with an offset is not supported in a window frame; use ROWS");
         }
         Expr offset = ExprCompiler.plain().compile(constant(bound.getOffset(), window, fields));
         return new Window.Bound(bound.isPreceding() ? Window.Edge.BEFORE : Window.Edge.AFTER, offset);

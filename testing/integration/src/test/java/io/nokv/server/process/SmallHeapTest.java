@@ -226,10 +226,12 @@ class SmallHeapTest {
             transactions(namespace);
             messages();
 
-            // One window partition must fit into memory; a sort would continue on disk.
-            String sort = "SELECT x, count(*) OVER () FROM (SELECT a.name || repeat('x', 100000) AS x FROM entries a, entries b LIMIT ?) t";
+            // The value of one aggregate must fit into memory; a sort or a window continues on disk.
+            String wide = " FROM (SELECT a.name || repeat('x', 100000) AS x FROM entries a, entries b LIMIT ?) t";
+            assertEquals(Collections.nCopies(CLIENTS, "rows"), atOnce("SELECT x, count(*) OVER ()" + wide, 400));
+            String sort = "SELECT char_length(string_agg(x, ''))" + wide;
             assertEquals(Collections.nCopies(CLIENTS, "53200"), atOnce(sort, 7_000), "ten times what one may have");
-            // A window counts each row twice, so these rows take most of a statement's 64 MiB.
+            // The aggregate counts each value twice, so these rows take most of a statement's 64 MiB.
             List<String> many = atOnce(sort, 275);
             assertTrue(many.contains("rows") && many.stream().allMatch(s -> s.equals("rows") || s.equals("53200")),
                     many::toString);

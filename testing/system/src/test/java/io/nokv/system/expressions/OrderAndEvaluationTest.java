@@ -148,6 +148,16 @@ final class OrderAndEvaluationTest {
     }
 
     @Test
+    void randomWindowsGivePostgresRows() {
+        TestSeed.check(getClass(), random -> {
+            for (int i = Integer.getInteger("nokv.statements", Tier.size(30, 2_000)); i > 0; i--) {
+                String query = new WindowQueries(random).query();
+                assertDoesNotThrow(() -> compare(0, List.of(query)), query);
+            }
+        });
+    }
+
+    @Test
     void aBackslashEscapesInLikeUntilTheUserChoosesTheDialectNokv() throws IOException, SQLException {
         List<String> exclude = List.of(
                 "INSERT INTO files (path, type) VALUES ('/s/keep_me/a', 'FILE'), ('/s/keepxme/a', 'FILE')",
