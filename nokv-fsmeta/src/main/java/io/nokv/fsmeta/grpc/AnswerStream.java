@@ -6,11 +6,9 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.Failures.Failure;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContext;
-import io.nokv.fsmeta.grpc.wire.WireErrors;
-import java.util.concurrent.Semaphore;
 
 /** A call with one request and any number of answers, made on a thread of its own and sent no faster than the client reads. */
-final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamRegistry.Stream {
+final class AnswerStream<Q, R> extends FlowControlledStream<Q, R> {
     /** Makes the answers. */
     interface Source<Q, R> {
         /** Whatever it throws becomes the failure of the call. */
@@ -35,31 +33,17 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
         }
     }
 
-    /** Leaves the thread when nobody wants the rest. */
-    private static final class Gone extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        Gone() {
-            super(null, null, false, false);
-        }
-    }
-
     /** A power of two. */
     private static final int STEPS_PER_TURN = 256;
 
-    private final Method<Q, R> method;
-    private final ServerCall<Q, R> call;
+    private final Source<Q, R> source;
     private final Metadata headers;
-
-    /** Raised by every change of {@link #call}'s readiness, to wake the thread when it waits for that. */
-    private final Semaphore changed = new Semaphore(0);
-    private volatile boolean draining;
     private Q request;
     private int messages;
 
     private AnswerStream(Method<Q, R> method, ServerCall<Q, R> call, Metadata headers) {
-        this.method = method;
-        this.call = call;
+        super(new Context(method.rpc, method.recorder, method.failures, method.streams, method.threads), call);
+        this.source = method.source;
         this.headers = headers;
     }
 
@@ -71,95 +55,37 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
 
     @Override
     public void onHalfClose() {
-        if (messages != 1) {
-            end(method.recorder.start(), new Failure(Reason.INVALID_ARGUMENT,
+        if (messages == 1) {
+            start();
+        } else {
+            reject(new Failure(Reason.INVALID_ARGUMENT,
                     "this call accepts exactly one request, but received " + messages));
-        } else if (!method.threads.start(this::run)) {
-            end(method.recorder.start(), new Failure(Reason.CLOSED, CallThreads.CLOSING));
         }
     }
 
     @Override
-    public void onReady() {
-        changed.release();
-    }
-
-    @Override
-    public void onCancel() {
-        changed.release();
-    }
-
-    @Override
-    public void drain() {
-        draining = true;
-        changed.release();
-    }
-
-    private void run() {
-        long start = method.recorder.start();
-        Failure failure = null;
-        method.streams.add(this);
-        try {
-            // Long work is always durable, and reads what is.
-            WireContext.of(headers).withAsyncLeader(0).withMaxStalenessMillis(0).call(() -> {
-                method.source.answer(request, new ToClient());
-                return null;
-            });
-        } catch (Gone _) {
-            failure = draining ? new Failure(Reason.CLOSED, "the server is shutting down") : null;
-        } catch (Throwable t) {
-            failure = method.failures.of(method.rpc.name(), t);
-        } finally {
-            method.streams.remove(this);
-        }
-        end(start, failure);
-    }
-
-    /** @param failure null for none */
-    private void end(long start, Failure failure) {
-        if (failure != null) {
-            method.recorder.failed(start, failure.reason());
-            call.close(WireErrors.status(failure.reason(), failure.message()),
-                    WireErrors.trailers(failure.reason(), failure.message()));
-            return;
-        }
-        method.recorder.succeeded(start);
-        if (!call.isCancelled()) {
-            call.close(io.grpc.Status.OK, new Metadata());
-        }
+    void respond() {
+        // Long work is always durable, and reads what is.
+        WireContext.of(headers).withAsyncLeader(0).withMaxStalenessMillis(0).call(() -> {
+            source.answer(request, new ToClient());
+            return null;
+        });
     }
 
     /** Of the thread. */
     private final class ToClient implements Outlet<R> {
-        private boolean answered;
         private int steps;
 
         @Override
         public void send(R answer) {
-            if (!answered) {
-                answered = true;
-                call.sendHeaders(new Metadata());
-            }
-            requireListener();
-            while (!call.isReady()) {
-                changed.acquireUninterruptibly();
-                changed.drainPermits();
-                requireListener();
-            }
-            call.sendMessage(answer);
+            AnswerStream.this.send(answer);
         }
 
         @Override
         public void makeWay() {
             if ((++steps & STEPS_PER_TURN - 1) == 0) {
-                requireListener();
+                requireOpen();
                 Thread.yield();
-            }
-        }
-
-        private void requireListener() {
-            if (draining || call.isCancelled()) {
-                throw new Gone();
             }
         }
     }
