@@ -20,7 +20,7 @@ public interface Actor {
 
     /**
      * Checks {@code steps} on this node and then runs {@code forward}, which sends them to a leader of an earlier release. Such a leader
-     * ignores the actor.
+     * ignores the actor. NoKV no longer calls this method. It remains because it is part of the API of release 0.3.0.
      */
     List<MutationResult> checkAndForward(List<? extends Operation> steps, Supplier<List<MutationResult>> forward);
 

@@ -6,6 +6,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.region.RegionRefusal;
+import io.nokv.raft.store.host.HostedStoreFactory;
 import java.util.List;
 
 /**
@@ -22,12 +23,12 @@ public interface RaftStore extends AutoCloseable {
      * not come back is in {@link #execution()}. CORRUPTION when the log is not whole.
      */
     static RaftStore open(RaftStoreSetup setup) {
-        return RaftStoreFactory.INSTALLED.open(setup);
+        return HostedStoreFactory.open(setup);
     }
 
     /** The regions of which {@code engine}, which no store has open, holds a replica, as far as they are applied there. */
     static List<RegionDescriptor> regionsIn(Engine engine) {
-        return RaftStoreFactory.INSTALLED.regionsIn(engine);
+        return HostedStoreFactory.regionsIn(engine);
     }
 
     /** Who this is, to other stores and in descriptors. */

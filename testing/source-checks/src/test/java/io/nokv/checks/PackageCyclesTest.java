@@ -57,12 +57,18 @@ class PackageCyclesTest {
                 "benchmark")) {
             assertTrue(classes.containPackage("io.nokv." + layer), "found no classes of " + layer);
         }
-        slices().assignedFrom(new ByPackage(ENGINE_DATA_TYPES)).should().beFreeOfCycles().check(classes);
+        checkCycles(ENGINE_DATA_TYPES);
     }
 
     @Test
     void aCycleBetweenAPackageAndItsSubpackageIsFound() {
-        assertThrows(AssertionError.class,
-                () -> slices().assignedFrom(new ByPackage(Set.of())).should().beFreeOfCycles().check(classes));
+        assertThrows(AssertionError.class, () -> checkCycles(Set.of()));
+    }
+
+    /** Allows one more exception: the static methods of the Raft store's interface call its implementation. See decision 0075. */
+    private static void checkCycles(Set<String> separate) {
+        slices().assignedFrom(new ByPackage(separate)).should().beFreeOfCycles()
+                .ignoreDependency("io.nokv.raft.store.RaftStore", "io.nokv.raft.store.host.HostedStoreFactory")
+                .check(classes);
     }
 }
