@@ -1,6 +1,5 @@
 package io.nokv.benchmark;
 
-import io.nokv.benchmark.cluster.ClusterBenchmark;
 import io.nokv.benchmark.engine.EngineBenchmark;
 import io.nokv.benchmark.fetch.BulkFetch;
 import io.nokv.benchmark.jmh.JmhBenchmark;
@@ -10,6 +9,7 @@ import io.nokv.benchmark.namespace.NamespaceBenchmark;
 import io.nokv.benchmark.namespace.Start;
 import io.nokv.benchmark.namespace.WarmUp;
 import io.nokv.benchmark.raft.RaftBenchmark;
+import io.nokv.benchmark.scale.ClusterBenchmark;
 import io.nokv.benchmark.scale.ScaleBenchmark;
 import io.nokv.benchmark.sql.ClaimsBenchmark;
 import io.nokv.benchmark.sql.ImportBenchmark;

@@ -1,5 +1,7 @@
 package io.nokv.benchmark.namespace;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -7,7 +9,6 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.cli.Main;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -102,29 +102,13 @@ public final class Beside implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path data = Files.createTempDirectory("nokv-beside");
-        try (ChildProcess server = ChildProcess.start(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx" + heap, "-XX:+UseParallelGC",
-                "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", "-cp",
-                System.getProperty("java.class.path"), Main.class.getName(), "server", "--data", data.toString(),
-                "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0"), Map.of(),
-                line -> line.startsWith("ready "))) {
-            addresses = addresses(server.heard().getLast());
+        try (ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx" + heap)), data)) {
+            addresses = server.addresses();
             try (Namespace namespace = client()) {
                 measure(server, namespace);
             }
         }
         return 0;
-    }
-
-    private static Map<String, String> addresses(String ready) {
-        Map<String, String> addresses = new HashMap<>();
-        for (String word : ready.split(" ")) {
-            int equals = word.indexOf('=');
-            if (equals > 0) {
-                addresses.put(word.substring(0, equals), word.substring(equals + 1));
-            }
-        }
-        return addresses;
     }
 
     private Namespace client() {
@@ -137,7 +121,7 @@ public final class Beside implements Callable<Integer> {
         return DriverManager.getConnection("jdbc:nokv://" + addresses.get("jdbc") + "/" + MOUNT);
     }
 
-    private void measure(ChildProcess server, Namespace namespace) throws Exception {
+    private void measure(ServerProcess server, Namespace namespace) throws Exception {
         fill(namespace);
         long scratch = directory(namespace, Namespace.ROOT_INODE, "scratch");
         AtomicInteger created = new AtomicInteger();
@@ -202,7 +186,7 @@ public final class Beside implements Callable<Integer> {
     }
 
     /** Removes all entries for good, and calls while the server gives back their space. */
-    private void reclaim(ChildProcess server, Namespace namespace, Map<String, Call> calls, AtomicInteger created)
+    private void reclaim(ServerProcess server, Namespace namespace, Map<String, Call> calls, AtomicInteger created)
             throws Exception {
         report("nothing", 0, calls);
         long start = System.nanoTime();
@@ -212,13 +196,13 @@ public final class Beside implements Callable<Integer> {
         remove(namespace, Namespace.TRASH_INODE, kept.escaped());
         report("reclaiming", 0, calls);
         long left = left(namespace, created);
-        Duration before = server.processorTime();
+        Duration before = server.cpuTime();
         while (left(namespace, created) > 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
         System.out.printf(Locale.ROOT,
                 "%nremoved %,d files in %.1f ms; reclaimed the last %,d with %.1f us of processor time each%n",
-                entries, trashed, left, server.processorTime().minus(before).toNanos() / 1e3 / Math.max(1, left));
+                entries, trashed, left, server.cpuTime().minus(before).toNanos() / 1e3 / Math.max(1, left));
     }
 
     /** Of the removed tree: all but the directory of the new files and these. */

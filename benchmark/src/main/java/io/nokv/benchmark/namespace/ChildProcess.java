@@ -6,14 +6,13 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A process that the benchmark starts and ends. */
+/** A process other than a NoKV server that the benchmark starts and ends. */
 public final class ChildProcess implements AutoCloseable {
     private final Process process;
     private final List<String> heard = new ArrayList<>();
@@ -49,15 +48,6 @@ public final class ChildProcess implements AutoCloseable {
         } catch (IOException _) {
             // Ending the process closes its output.
         }
-    }
-
-    long pid() {
-        return process.pid();
-    }
-
-    /** Of all cores together, so far. */
-    Duration processorTime() {
-        return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
     /** What it printed up to being ready. */

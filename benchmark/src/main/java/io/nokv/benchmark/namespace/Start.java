@@ -1,5 +1,7 @@
 package io.nokv.benchmark.namespace;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -121,12 +123,12 @@ public final class Start implements Callable<Integer> {
 
     private static void serve(Version version) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        try (ChildProcess server = ChildProcess.start(List.of(version.launcher, "server", "--data", version.data,
-                "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0"),
-                Map.of("NOKV_POSTGRES_PORT", "0", "NOKV_LOG_LEVEL", "error"), line -> line.startsWith("ready "))) {
+        try (ServerProcess server = ServerProcess.start(
+                new NokvProgram(List.of(version.launcher), Map.of("NOKV_LOG_LEVEL", "error")), Path.of(version.data))) {
             version.noteSince("a server is ready", start);
             TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-            String resident = Files.readAllLines(Path.of("/proc", Long.toString(server.pid()), "status")).stream()
+            String resident = Files.readAllLines(Path.of("/proc", Long.toString(server.handle().pid()), "status"))
+                    .stream()
                     .filter(line -> line.startsWith("VmRSS:")).findFirst().orElseThrow();
             version.note("its resident memory when idle, MiB", Long.parseLong(resident.replaceAll("\\D", "")) / 1024.0);
         }

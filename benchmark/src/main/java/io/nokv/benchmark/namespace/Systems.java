@@ -1,5 +1,7 @@
 package io.nokv.benchmark.namespace;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The systems under test of one run, each started once, in processes of their own but for the embedded one. */
 final class Systems implements AutoCloseable {
@@ -156,11 +159,17 @@ final class Systems implements AutoCloseable {
         }
     }
 
+    /** @param otherLauncher the launcher of another version, or null for this version */
+    static NokvProgram program(@Nullable Path otherLauncher) throws IOException {
+        return NokvProgram.launcher(otherLauncher == null ? NokvProgram.ownLauncher() : otherLauncher.toString(),
+                "-Xmx2g");
+    }
+
     /** One server process for everything that comes over the network; each target has a mount's tree of its own name. */
     private Map<String, String> server(Path directory) {
         if (addresses == null) {
             try {
-                ServerProcess server = ServerProcess.start(otherLauncher, directory.resolve("server"));
+                ServerProcess server = ServerProcess.start(program(otherLauncher), directory.resolve("server"));
                 open.push(server);
                 addresses = server.addresses();
             } catch (IOException e) {
@@ -176,9 +185,10 @@ final class Systems implements AutoCloseable {
      * @param maySplit false to keep the data in one region, so that the leader stays the leader of all data
      */
     private String cluster(Path directory, int nodes, boolean maySplit) throws IOException {
-        String launcher = otherLauncher == null ? ServerProcess.launcher() : otherLauncher.toString();
+        NokvProgram program = program(otherLauncher);
+        String launcher = program.command().getFirst();
         String place = directory.toAbsolutePath().toString();
-        Map<String, String> environment = Map.of("NOKV_JAVA_OPTS", ServerProcess.JVM_OPTIONS);
+        Map<String, String> environment = program.environment();
         open.push(() -> ChildProcess.start(List.of(launcher, "cluster", "down", "--dir", place), environment,
                 line -> line.startsWith("stopped ") || line.startsWith("ended ")));
         ChildProcess up = ChildProcess.start(

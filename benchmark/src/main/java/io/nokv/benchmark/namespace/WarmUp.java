@@ -1,5 +1,6 @@
 package io.nokv.benchmark.namespace;
 
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.fsmeta.api.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +65,8 @@ public final class WarmUp implements Callable<Integer> {
     }
 
     private ServerProcess start() throws IOException {
-        return ServerProcess.start(tree == null ? null : tree.toAbsolutePath().resolve("nokv"), directory);
+        return ServerProcess.start(Systems.program(tree == null ? null : tree.toAbsolutePath().resolve("nokv")),
+                directory);
     }
 
     private static Target connect(ServerProcess server, boolean registers) {

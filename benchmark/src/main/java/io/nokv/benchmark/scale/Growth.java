@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -24,19 +23,21 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Grows a cluster and shrinks it again while clients create files and one watches the mount. A store and a gateway are killed in between. Each client
+ * Grows a cluster and shrinks it again while clients create files and one watches the mount. A store and, if there is one, a gateway are killed in between. Each client
  * has one call in flight, so a pause delays one call per client.
  */
 final class Growth {
     private static final double MAX_P99_RATIO = 3;
     /** The mean pause between a client's calls. All stores share one machine, which a higher rate would saturate once there are nine. */
-    private static final long THINK_MILLIS = 400;
+    static final long THINK_MILLIS = 400;
+    private static final int FINAL_STORES = 3;
     private static final double DOWN_SECONDS = 3;
     private static final long WATCH_NANOS = 60_000_000_000L;
 
     private final ScaleCluster cluster;
     private final List<Directory> directories;
     private final int[] files;
+    private final long thinkMillis;
     private final Retries retries = new Retries();
     private final Recorder micros = new Recorder(3);
     private final Histogram changing = new Histogram(3);
@@ -44,29 +45,41 @@ final class Growth {
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
     private final LongAdder repeatedEvents = new LongAdder();
     private volatile long cursor;
+    private long phaseStartNanos;
 
-    Growth(ScaleCluster cluster, List<Directory> directories) {
+    Growth(ScaleCluster cluster, List<Directory> directories, long thinkMillis) {
+        this.thinkMillis = thinkMillis;
         this.cluster = cluster;
         this.directories = directories;
         this.files = new int[directories.size()];
     }
 
-    /** Returns whether nothing was lost, the watch had no gap, the check was clean, and the latency stayed within its limit. */
+    /**
+     * Returns whether nothing was lost, the watch had no gap, the check was clean, and the latency stayed within its limit. That limit does not
+     * apply if the cluster starts as a single server.
+     */
     boolean run(int maxStores, double warmUpSeconds, double seconds) throws IOException {
-        StoreProcess gateway = cluster.addGateway();
-        String hosts = Stream.concat(Stream.of(gateway), cluster.stores().stream())
-                .map(process -> "127.0.0.1:" + process.grpcPort()).collect(Collectors.joining(","));
-        try (NamespaceClient client = NamespaceClient.connect(hosts, gateway.grpcPort())) {
+        boolean isSingle = cluster.stores().size() == 1;
+        List<StoreProcess> gateways = isSingle ? List.of() : List.of(cluster.addGateway());
+        String hosts = Stream.concat(gateways.stream(), cluster.stores().stream()).map(StoreProcess::grpcAddress)
+                .collect(Collectors.joining(","));
+        try (NamespaceClient client = NamespaceClient.connect(hosts, cluster.stores().getFirst().grpcPort())) {
             cursor = client.readVersion();
             boolean isFast;
             try (Load watcher = new Load(1, _ -> follow(client))) {
                 try (Load load = new Load(files.length, number -> create(client, number))) {
                     load.runFor(warmUpSeconds);
                     micros.reset();
+                    phaseStartNanos = System.nanoTime();
                     load.runFor(seconds);
-                    Histogram steady = micros.getIntervalHistogram();
-                    reshape(load, gateway, maxStores);
-                    isFast = report(steady);
+                    Histogram steady = endPhase("steady");
+                    changing.reset();
+                    if (isSingle) {
+                        cluster.convertSingleServer();
+                        endPhase("the server becomes the first node");
+                    }
+                    reshape(load, gateways, maxStores);
+                    isFast = report(steady) || isSingle;
                 }
                 long deadline = System.nanoTime() + WATCH_NANOS;
                 while (watched.size() < IntStream.of(files).sum() && System.nanoTime() - deadline < 0) {
@@ -77,34 +90,38 @@ final class Growth {
         }
     }
 
-    private void reshape(Load load, StoreProcess gateway, int maxStores) throws IOException {
-        int minStores = cluster.stores().size();
+    private void reshape(Load load, List<StoreProcess> gateways, int maxStores) throws IOException {
         while (cluster.stores().size() < maxStores) {
             cluster.add(1);
             load.completed();
         }
         System.out.println(maxStores + " stores: " + cluster.awaitBalance());
         endPhase("growing");
-        for (StoreProcess victim : List.of(cluster.stores().get(1), gateway)) {
+        for (StoreProcess victim : Stream.concat(Stream.of(cluster.stores().get(1)), gateways.stream()).toList()) {
             victim.kill();
             load.runFor(DOWN_SECONDS);
             victim.restart();
-            endPhase(victim.equals(gateway) ? "killing the gateway" : "killing a store");
+            endPhase(gateways.contains(victim) ? "killing the gateway" : "killing a store");
         }
-        while (cluster.stores().size() > minStores) {
+        while (cluster.stores().size() > FINAL_STORES) {
             cluster.removeLast();
             load.completed();
         }
-        System.out.println(minStores + " stores: " + cluster.awaitBalance());
+        System.out.println(FINAL_STORES + " stores: " + cluster.awaitBalance());
         endPhase("shrinking");
     }
 
-    private void endPhase(String name) {
+    private Histogram endPhase(String name) {
         Histogram phase = micros.getIntervalHistogram();
         changing.add(phase);
-        System.out.printf(Locale.ROOT, "  %s: %,d creates, median %.1f ms, p90 %.1f ms, p99 %.1f ms%n", name,
-                phase.getTotalCount(), (double) phase.getValueAtPercentile(50) / 1e3,
-                (double) phase.getValueAtPercentile(90) / 1e3, (double) phase.getValueAtPercentile(99) / 1e3);
+        long now = System.nanoTime();
+        System.out.printf(Locale.ROOT,
+                "  %s: %,d creates in %.1f s, median %.1f ms, p90 %.1f ms, p99 %.1f ms, slowest %.0f ms%n", name,
+                phase.getTotalCount(), (double) (now - phaseStartNanos) / 1e9,
+                (double) phase.getValueAtPercentile(50) / 1e3, (double) phase.getValueAtPercentile(90) / 1e3,
+                (double) phase.getValueAtPercentile(99) / 1e3, (double) phase.getMaxValue() / 1e3);
+        phaseStartNanos = now;
+        return phase;
     }
 
     private void create(NamespaceClient client, int number) {
@@ -113,7 +130,9 @@ final class Growth {
                 FileName.of("f" + files[number]), NewInode.file(0644)));
         micros.recordValue((System.nanoTime() - began) / 1_000);
         files[number]++;
-        Pause.millis(ThreadLocalRandom.current().nextLong(2 * THINK_MILLIS));
+        if (thinkMillis > 0) {
+            Pause.millis(ThreadLocalRandom.current().nextLong(2 * thinkMillis));
+        }
     }
 
     /** Reads events from the last cursor, until there is none for a while or the watch fails. */
@@ -146,13 +165,9 @@ final class Growth {
         long unwatched = 0;
         for (int number = 0; number < files.length; number++) {
             long directory = directories.get(number).inode();
-            for (int first = 0; first < files[number]; first += Namespace.MAX_PAGE) {
-                List<FileName> names = IntStream.range(first, Math.min(files[number], first + Namespace.MAX_PAGE))
-                        .mapToObj(file -> FileName.of("f" + file)).toList();
-                missing += Collections.frequency(
-                        retries.call(() -> client.batchLookup(ScaleCluster.MOUNT, directory, names, 0)), null);
-                unwatched += names.stream().filter(name -> !watched.contains(directory + "/" + name)).count();
-            }
+            missing += ScaleCluster.missingFiles(client, directories.get(number), files[number]);
+            unwatched += IntStream.range(0, files[number]).filter(file -> !watched.contains(directory + "/f" + file))
+                    .count();
         }
         long findings = retries.call(() -> client.checkDatabase(System.out::println, _ -> {})).findings();
         System.out.printf(Locale.ROOT,

@@ -1,5 +1,6 @@
 package io.nokv.benchmark.scale;
 
+import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.scale.ScaleCluster.Directory;
 import io.nokv.benchmark.scale.Throughput.Rate;
 import java.io.IOException;
@@ -85,7 +86,9 @@ public final class ScaleBenchmark implements Callable<Integer> {
             System.err.println(problem);
             return USAGE;
         }
-        StoreProcess.Program program = new StoreProcess.Program(before, List.of(javaOptions.strip().split("\\s+")));
+        NokvProgram program = before == null
+                ? NokvProgram.classes(List.of(javaOptions.strip().split("\\s+")))
+                : NokvProgram.launcher(before.toAbsolutePath().resolve("nokv").toString(), javaOptions.strip());
         Rate[] first = null;
         boolean holds = true;
         for (int size : sizes) {
@@ -101,10 +104,12 @@ public final class ScaleBenchmark implements Callable<Integer> {
                     }
                     case CAPACITY -> holds &= new Capacity(cluster, cluster.createDirectories(directoryCount, false))
                             .run((long) (fill * (double) (diskMebibytes << 20)));
-                    case GROWTH -> holds &= new Growth(cluster, spread(cluster)).run(size, warmUp, seconds());
+                    case GROWTH ->
+                        holds &= new Growth(cluster, spread(cluster), Growth.THINK_MILLIS).run(size, warmUp, seconds());
                     case FOOTPRINT -> Footprint.run(cluster, entries);
                     case IDLE -> holds &= new IdleRegions(cluster).run(regions, seconds());
-                    case FAILOVER -> holds &= new KillPauses(cluster, spread(cluster)).run(rounds, warmUp) == 0;
+                    case FAILOVER -> holds &= new KillPauses(cluster, spread(cluster), KillPauses.Clients.OF_SURVIVORS)
+                            .run(rounds, warmUp, List.of(KillPauses.Victim.values())) == 0;
                     case TRANSACTIONS -> new TransactionLatency(cluster, spread(cluster)).run(warmUp, seconds());
                 }
             }

@@ -5,7 +5,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nokv.benchmark.group.Pause;
-import io.nokv.benchmark.group.Ports;
+import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
@@ -14,16 +14,19 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
+import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.server.cluster.ClusterConversion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -32,12 +35,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster of processes with one mount, whose directories are spread over regions. */
 final class ScaleCluster implements AutoCloseable {
     static final String MOUNT = "default";
     static final long ROOT_REGION = 1;
     private static final int REPLICAS = 3;
+    private static final String SINGLE_SERVER = "store-1";
     /** Longer than the coordinator waits before it gives leaders to a node that has returned. */
     private static final long QUIET_NANOS = 12_000_000_000L;
     private static final long CALL_MILLIS = 60_000;
@@ -53,26 +59,30 @@ final class ScaleCluster implements AutoCloseable {
     private final Thread onExit = new Thread(this::killAll);
     private final Path directory;
     private final CappedDisks disks;
-    private final StoreProcess.Program program;
+    private final NokvProgram program;
+    private final List<String> serverOptions;
     private final List<StoreProcess> all = new CopyOnWriteArrayList<>();
 
     /** @param diskBytes the size of each store's disk; 0 for no cap */
-    ScaleCluster(Path directory, StoreProcess.Program program, long diskBytes) throws IOException {
+    ScaleCluster(Path directory, NokvProgram program, long diskBytes, String... serverOptions) throws IOException {
         this.directory = directory.toAbsolutePath();
         this.scratch = new Scratch(this.directory);
         this.program = program;
+        this.serverOptions = List.of(serverOptions);
         this.disks = new CappedDisks(diskBytes);
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
     /** Starts {@code count} more stores and waits until all of them serve. */
     void add(int count) throws IOException {
-        int[] ports = Ports.free(2 * count);
         for (int i = 0; i < count; i++) {
             String name = "store-" + (all.size() + 1);
-            StoreProcess store = StoreProcess.store(program, disks.create(directory.resolve(name)).resolve("data"),
-                    directory.resolve(name + ".log"), Arrays.copyOfRange(ports, 2 * i, 2 * i + 2),
-                    stores.isEmpty() ? null : stores.getFirst().nodeAddress());
+            List<String> options = new ArrayList<>(serverOptions);
+            if (!stores.isEmpty()) {
+                options.addAll(List.of("--join", stores.getFirst().nodeAddress()));
+            }
+            StoreProcess store = new StoreProcess(program, disks.create(directory.resolve(name)).resolve("data"),
+                    directory.resolve(name + ".log"), true, options);
             all.add(store);
             stores.add(store);
             if (stores.size() == 1) {
@@ -87,9 +97,39 @@ final class ScaleCluster implements AutoCloseable {
         }
     }
 
+    /** Starts a single server on a copy of {@code data}, as the first store of this cluster. */
+    void addSingleServer(Path data) throws IOException {
+        Path copy = directory.resolve(SINGLE_SERVER);
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(data.relativize(file).toString()), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        StoreProcess server = new StoreProcess(program, copy, directory.resolve(SINGLE_SERVER + ".log"), false,
+                serverOptions);
+        all.add(server);
+        stores.add(server);
+        server.awaitReady();
+    }
+
+    /** Makes the single server the first node of a cluster, and waits until it serves again. */
+    void convertSingleServer() throws IOException {
+        String address = stores.getFirst().nodeAddress();
+        ClusterConversion.request(directory.resolve(SINGLE_SERVER), address);
+        long deadline = System.nanoTime() + BALANCE_NANOS;
+        for (Node node = null; node == null || !node.getServes(); node = nodes.ask(address)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("the single server did not become a node");
+            }
+            Pause.millis(50);
+        }
+    }
+
     StoreProcess addGateway() throws IOException {
-        StoreProcess gateway = StoreProcess.gateway(program, directory.resolve("gateway"),
-                directory.resolve("gateway.log"), Ports.free(2), stores.getFirst().nodeAddress());
+        Path config = Files.writeString(directory.resolve("gateway.json"),
+                "{\"cluster\": {\"role\": \"gateway\", \"join\": [\"" + stores.getFirst().nodeAddress() + "\"]}}");
+        StoreProcess gateway = new StoreProcess(program, directory.resolve("gateway"), directory.resolve("gateway.log"),
+                true, List.of("--config", config.toString()));
         all.add(gateway);
         gateway.awaitReady();
         return gateway;
@@ -127,18 +167,34 @@ final class ScaleCluster implements AutoCloseable {
 
     /** Creates {@code count} directories. With {@code split}, each gets a region of its own. */
     List<Directory> createDirectories(int count, boolean split) {
+        return createDirectories("d", count, split);
+    }
+
+    List<Directory> createDirectories(String prefix, int count, boolean split) {
         Map<Long, String> names = new TreeMap<>();
         try (NamespaceClient client = connect(stores.getFirst())) {
             for (int i = 0; i < count; i++) {
-                Mutation create = new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("d" + i),
+                Mutation create = new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of(prefix + i),
                         NewInode.directory(0755));
-                names.put(new Retries().apply(client, create).entry().inode(), "d" + i);
+                names.put(new Retries().apply(client, create).entry().inode(), prefix + i);
             }
         }
         // In key order, so that no later split moves a directory into another region.
         List<Directory> directories = new ArrayList<>();
         names.forEach((inode, name) -> directories.add(new Directory(inode, split ? split(name) : ROOT_REGION)));
         return directories;
+    }
+
+    /** Returns how many of the files {@code f0} to {@code f<count - 1>} a directory lacks. */
+    static long missingFiles(Namespace client, Directory directory, int count) {
+        long missing = 0;
+        for (int first = 0; first < count; first += Namespace.MAX_PAGE) {
+            List<FileName> names = IntStream.range(first, Math.min(count, first + Namespace.MAX_PAGE))
+                    .mapToObj(file -> FileName.of("f" + file)).toList();
+            missing += Collections
+                    .frequency(new Retries().call(() -> client.batchLookup(MOUNT, directory.inode(), names, 0)), null);
+        }
+        return missing;
     }
 
     /** Starts a region at a directory below the mount's root, and returns its id. */

@@ -1,12 +1,12 @@
 package io.nokv.benchmark.scale;
 
-import io.nokv.benchmark.group.Pause;
+import io.nokv.benchmark.group.Ports;
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.raft.admin.RaftAdminClient;
-import io.nokv.server.cli.Main;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,104 +15,62 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One {@code nokv server} process of a cluster on loopback. */
+/** One node of a cluster on loopback. It keeps its ports when it restarts, and its CPU time can be capped. */
 final class StoreProcess implements AutoCloseable {
-    private static final long START_NANOS = 120_000_000_000L;
-
-    /**
-     * The program that the stores run.
-     *
-     * @param tree the source tree of another version, or null for this one
-     * @param javaOptions further options of the stores' JVMs
-     */
-    record Program(@Nullable Path tree, List<String> javaOptions) {
-        ProcessBuilder command(List<String> arguments) {
-            List<String> command = new ArrayList<>();
-            if (tree == null) {
-                command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-                command.addAll(javaOptions);
-                command.addAll(List.of("-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError",
-                        "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
-                        Main.class.getName()));
-            } else {
-                command.add(tree.toAbsolutePath().resolve("nokv").toString());
-            }
-            command.addAll(arguments);
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().put("NOKV_JAVA_OPTS", String.join(" ", javaOptions));
-            return builder;
-        }
-    }
-
-    private final ProcessBuilder command;
-    private final Path log;
-    private final int nodePort;
-    private final int grpcPort;
-    private Process process;
+    private final int[] ports = Ports.free(3);
+    private final ServerProcess server;
     private @Nullable CpuQuota quota;
 
-    /** Starts a store. It begins a cluster if {@code join} is null. */
-    static StoreProcess store(Program program, Path data, Path log, int[] ports, @Nullable String join)
-            throws IOException {
-        return new StoreProcess(program, data, log, ports, join == null ? List.of() : List.of("--join", join));
-    }
-
-    static StoreProcess gateway(Program program, Path data, Path log, int[] ports, String join) throws IOException {
-        Path config = Files.writeString(log.resolveSibling("gateway.json"),
-                "{\"cluster\": {\"role\": \"gateway\", \"join\": [\"" + join + "\"]}}");
-        return new StoreProcess(program, data, log, ports, List.of("--config", config.toString()));
-    }
-
-    private StoreProcess(Program program, Path data, Path log, int[] ports, List<String> options) throws IOException {
-        this.nodePort = ports[0];
-        this.grpcPort = ports[1];
-        this.log = log;
-        List<String> arguments = new ArrayList<>(List.of("server", "--data", data.toString(), "--grpc-port",
-                Integer.toString(grpcPort), "--jdbc-port", "0", "--postgres-port", "0", "--http-port", "0",
-                "--cluster-address", "127.0.0.1:" + nodePort));
+    /**
+     * Starts a server without waiting for it.
+     *
+     * @param isNode false for a single server, which can become a node later
+     */
+    StoreProcess(NokvProgram program, Path data, Path log, boolean isNode, List<String> options) throws IOException {
+        List<String> arguments = new ArrayList<>(
+                List.of("--grpc-port", Integer.toString(ports[1]), "--jdbc-port", Integer.toString(ports[2])));
+        if (isNode) {
+            arguments.addAll(List.of("--cluster-address", nodeAddress()));
+        }
         arguments.addAll(options);
-        this.command = program.command(arguments).directory(log.resolveSibling(".").toFile()).redirectErrorStream(true)
-                .redirectInput(Path.of("/dev/null").toFile()).redirectOutput(log.toFile());
-        this.process = command.start();
+        server = ServerProcess.launch(program, data, log, arguments);
     }
 
     String nodeAddress() {
-        return "127.0.0.1:" + nodePort;
+        return "127.0.0.1:" + ports[0];
     }
 
     int grpcPort() {
-        return grpcPort;
+        return ports[1];
+    }
+
+    String grpcAddress() {
+        return "127.0.0.1:" + grpcPort();
+    }
+
+    String jdbcAddress() {
+        return "127.0.0.1:" + ports[2];
     }
 
     /** Waits until the server accepts clients. */
     void awaitReady() throws IOException {
-        long deadline = System.nanoTime() + START_NANOS;
-        while (Files.readAllLines(log).stream().noneMatch(line -> line.startsWith("ready "))) {
-            if (!process.isAlive() || System.nanoTime() - deadline > 0) {
-                throw new IOException("a store did not start: " + Files.readString(log));
-            }
-            Pause.millis(50);
-        }
+        server.awaitReady();
     }
 
     /** Caps the process at {@code percent} of one core until it ends. */
     void limit(int percent) throws IOException {
-        quota = new CpuQuota(process.pid(), percent);
+        quota = new CpuQuota(server.handle().pid(), percent);
     }
 
     /** Returns the CPU time that the process has used. */
-    Duration cpuTime() throws IOException {
-        if (!process.isAlive()) {
-            throw new IOException("a store ended during the measurement: " + Files.readString(log));
-        }
-        return process.info().totalCpuDuration().orElseThrow();
+    Duration cpuTime() {
+        return server.cpuTime();
     }
 
     /** Returns the bytes of the live objects, after a full collection. */
     long heapBytes() throws IOException {
         Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(process.pid()), "GC.class_histogram").redirectErrorStream(true).start();
+                Long.toString(server.handle().pid()), "GC.class_histogram").redirectErrorStream(true).start();
         String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(histogram);
         if (!total.find()) {
@@ -133,13 +91,12 @@ final class StoreProcess implements AutoCloseable {
 
     /** Starts a killed process again, on the same data directory, and waits until it is ready. */
     void restart() throws IOException {
-        process = command.start();
-        awaitReady();
+        server.restart();
     }
 
     /** Ends the process with SIGKILL. */
     void kill() {
-        process.destroyForcibly().onExit().join();
+        server.kill();
         if (quota != null) {
             try {
                 quota.close();

@@ -1,5 +1,7 @@
 package io.nokv.benchmark.sql;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
@@ -93,7 +95,8 @@ public final class ClaimsBenchmark implements Callable<Integer> {
     public Integer call() throws IOException, SQLException, InterruptedException, ExecutionException {
         try (Scratch _ = new Scratch(directory);
                 PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
-                NokvProcess nokv = NokvProcess.serve(directory.resolve("nokv"))) {
+                ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")),
+                        directory.resolve("nokv"))) {
             Database theirs = () -> postgres.connect(Map.of());
             System.out.println("| claim | NoKV | last fifth / second | PostgreSQL | last fifth / second | ratio |");
             System.out.println("|---|---|---|---|---|---|");

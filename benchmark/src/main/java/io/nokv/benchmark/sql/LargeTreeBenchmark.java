@@ -2,12 +2,13 @@ package io.nokv.benchmark.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.config.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -82,7 +84,7 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
         String created = "/created-" + System.currentTimeMillis() + "-";
         AtomicInteger next = new AtomicInteger();
         List<Rate> rates = new ArrayList<>();
-        Process server = start(tree);
+        ServerProcess server = start(tree);
         try (NamespaceClient client = connect(server)) {
             List<IntConsumer> workloads = List.of(i -> lookUp(client, pick(tree.files(), i)),
                     i -> client.readDirPlus(MOUNT, EntryPath.of(pick(tree.directories(), i)), null, PAGE, 0),
@@ -92,18 +94,14 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
             workloads.forEach(workload -> run(workload, next, warmUp, server));
             workloads.forEach(workload -> rates.add(run(workload, next, seconds, server)));
         } finally {
-            server.destroyForcibly().onExit().join();
+            server.kill();
         }
         long start = System.nanoTime();
-        Process restarted = start(tree);
-        try (NamespaceClient client = connect(restarted)) {
+        try (ServerProcess restarted = start(tree); NamespaceClient client = connect(restarted)) {
             int last = next.get() - 1;
             lookUp(client, pick(tree.directories(), last) + created + last);
             return new Result(size, tree.loadSeconds(), tree.peakHeapBytes(), tree.bytes(), rates,
                     (System.nanoTime() - start) / 1e9);
-        } finally {
-            restarted.destroy();
-            restarted.onExit().join();
         }
     }
 
@@ -116,22 +114,19 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
         namespace.lookupPath(MOUNT, path.getBytes(UTF_8), false, 0);
     }
 
-    private Process start(LoadedTree tree) throws IOException {
-        return NokvProcess.command(MemoryPlan.of(memoryMib << 20).jvmOptions(), "server", "--data",
-                tree.data().toString(), "--memory", memoryMib + "MiB", "--jdbc-port", "0", "--grpc-port", "0",
-                "--http-port", "0", "--postgres-port", "0");
+    private ServerProcess start(LoadedTree tree) throws IOException {
+        return ServerProcess.start(NokvProgram.server(MemoryPlan.of(memoryMib << 20).jvmOptions()), tree.data(),
+                "--memory", memoryMib + "MiB");
     }
 
-    private static NamespaceClient connect(Process server) throws IOException {
-        String port = server.inputReader(UTF_8).lines().filter(line -> line.startsWith("ready ")).findFirst()
-                .orElseThrow(() -> new IOException("the server ended before it was ready"))
-                .replaceAll(".*grpc=\\S+:(\\d+).*", "$1");
-        return NamespaceClient.connect(NamespaceClientOptions.of("127.0.0.1", Integer.parseInt(port)));
+    private static NamespaceClient connect(ServerProcess server) {
+        String address = Objects.requireNonNull(server.addresses().get("grpc"));
+        return NamespaceClient.connect("127.0.0.1", Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
     }
 
-    private Rate run(IntConsumer workload, AtomicInteger next, int duration, Process server) {
+    private Rate run(IntConsumer workload, AtomicInteger next, int duration, ServerProcess server) {
         int first = next.get();
-        Duration cpu = cpuTime(server);
+        Duration cpu = server.cpuTime();
         long start = System.nanoTime();
         CompletableFuture.allOf(IntStream.range(0, clients).mapToObj(_ -> CompletableFuture.runAsync(() -> {
             while (System.nanoTime() - start < duration * 1_000_000_000L) {
@@ -139,11 +134,7 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
             }
         }, Thread.ofPlatform().daemon()::start)).toArray(CompletableFuture<?>[]::new)).join();
         double calls = next.get() - first;
-        return new Rate(1e9 * calls / (System.nanoTime() - start), cpuTime(server).minus(cpu).toNanos() / 1e3 / calls);
-    }
-
-    private static Duration cpuTime(Process process) {
-        return process.info().totalCpuDuration().orElseThrow();
+        return new Rate(1e9 * calls / (System.nanoTime() - start), server.cpuTime().minus(cpu).toNanos() / 1e3 / calls);
     }
 
     private static void print(List<Result> results) {

@@ -2,6 +2,8 @@ package io.nokv.benchmark.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
@@ -86,7 +88,8 @@ public final class LoadBenchmark implements Callable<Integer> {
         List<String> listed = new Random(2).ints(0, paths).distinct().limit(Math.min(manifest, paths / 2))
                 .mapToObj(LoadBenchmark::path).toList();
         ManifestJoin theirs = ManifestJoin.measure(postgres, listed, true);
-        try (NokvProcess server = NokvProcess.serve(data); Connection connection = server.connect()) {
+        try (ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), data);
+                Connection connection = server.connect()) {
             ManifestJoin join = ManifestJoin.measure(connection, listed, false);
             if (join.bytes() != theirs.bytes()) {
                 throw new IllegalStateException("the joins differ: " + join + ", " + theirs);
@@ -127,7 +130,7 @@ public final class LoadBenchmark implements Callable<Integer> {
 
     /** Runs the command in a process of its own, so that its start, its heap limit and the closing of the database count. */
     private JsonNode load(Path csv, Path data) throws IOException, InterruptedException {
-        Process process = NokvProcess.command(NokvProcess.loadOptions(heap), "load", csv.toString(),
+        Process process = NokvProgram.loader(heap).start("load", csv.toString(),
                 "--data", data.toString(), "--temp-dir", directory.toString(), "--json");
         byte[] output = process.getInputStream().readAllBytes();
         if (process.waitFor() != 0) {

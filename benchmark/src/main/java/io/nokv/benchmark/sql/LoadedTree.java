@@ -2,6 +2,7 @@ package io.nokv.benchmark.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.tree.RealisticTree;
 import io.nokv.benchmark.tree.TreeEntry;
@@ -53,7 +54,7 @@ record LoadedTree(Path data, double loadSeconds, long peakHeapBytes, long bytes,
         Files.createDirectories(directory);
         Path data = directory.resolve("data");
         long start = System.nanoTime();
-        Process process = NokvProcess.command(NokvProcess.loadOptions("512m"), "load", "-", "--data", data.toString(),
+        Process process = NokvProgram.loader("512m").start("load", "-", "--data", data.toString(),
                 "--temp-dir", directory.toString(), "--json");
         try {
             generate(entries, process, directory);

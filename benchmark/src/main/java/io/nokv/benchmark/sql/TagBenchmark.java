@@ -1,13 +1,12 @@
 package io.nokv.benchmark.sql;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
-import io.nokv.server.cli.Main;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -84,29 +83,13 @@ public final class TagBenchmark implements Callable<Integer> {
     }
 
     private void measureNokv() throws IOException, SQLException, InterruptedException {
-        Process server = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + heap,
-                "-XX:NewRatio=4", "-XX:+UseParallelGC", "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError",
-                "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp", System.getProperty("java.class.path"), Main.class.getName(), "server", "--data",
-                directory.resolve("nokv").toString(),
-                "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0")
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        try {
-            String address = server.inputReader(StandardCharsets.UTF_8).lines()
-                    .filter(line -> line.startsWith("ready ")).findFirst()
-                    .orElseThrow(() -> new IOException("the server ended before it was ready"))
-                    .replaceAll(".*postgres=(\\S+).*", "$1");
-            String url = "jdbc:postgresql://" + address + "/default?user=benchmark";
-            try (Connection connection = DriverManager.getConnection(url);
-                    Statement statement = connection.createStatement()) {
-                load(statement);
-                measure("NoKV", url, statement, server.toHandle());
-            }
-        } finally {
-            server.destroy();
-            server.waitFor();
+        try (ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx" + heap, "-XX:NewRatio=4")),
+                directory.resolve("nokv"));
+                Connection connection = server.connect();
+                Statement statement = connection.createStatement()) {
+            load(statement);
+            measure("NoKV", "jdbc:postgresql://" + server.addresses().get("postgres") + "/default?user=benchmark",
+                    statement, server.handle());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.nokv.benchmark.sql;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.tree.RealisticTree;
 import io.nokv.benchmark.tree.TreeEntry;
@@ -56,7 +58,8 @@ public final class TotalsBenchmark implements Callable<Integer> {
     public Integer call() throws IOException, SQLException, InterruptedException, ExecutionException {
         try (Scratch _ = new Scratch(directory)) {
             Path data = load();
-            try (NokvProcess server = NokvProcess.serve(data); Connection connection = server.connect()) {
+            try (ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), data);
+                    Connection connection = server.connect()) {
                 long[] parents = directories(connection);
                 AtomicBoolean stop = new AtomicBoolean();
                 try (ExecutorService threads = Executors.newFixedThreadPool(writers)) {
@@ -96,7 +99,7 @@ public final class TotalsBenchmark implements Callable<Integer> {
         Path csv = directory.resolve("tree.csv");
         Path data = directory.resolve("data");
         tree.writeCsv(csv);
-        Process process = NokvProcess.command(List.of("-Xmx1g"), "load", csv.toString(), "--data", data.toString(),
+        Process process = NokvProgram.tool(List.of("-Xmx1g")).start("load", csv.toString(), "--data", data.toString(),
                 "--temp-dir", directory.toString());
         process.getInputStream().transferTo(OutputStream.nullOutputStream());
         if (process.waitFor() != 0) {
@@ -116,7 +119,7 @@ public final class TotalsBenchmark implements Callable<Integer> {
         return found.stream().mapToLong(Long::longValue).toArray();
     }
 
-    private long write(NokvProcess server, int writer, long[] parents, AtomicBoolean stop) throws SQLException {
+    private long write(ServerProcess server, int writer, long[] parents, AtomicBoolean stop) throws SQLException {
         Random random = new Random(writer);
         long count = 0;
         try (Connection connection = server.connect();

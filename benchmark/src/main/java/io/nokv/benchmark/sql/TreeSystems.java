@@ -1,5 +1,7 @@
 package io.nokv.benchmark.sql;
 
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.tree.RealisticTree;
 import io.nokv.benchmark.tree.TreeEntry;
@@ -13,7 +15,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -67,7 +68,7 @@ final class TreeSystems implements AutoCloseable {
         if (!isLoaded) {
             Path csv = directory.resolve("tree.csv");
             tree.writeCsv(csv);
-            Process load = NokvProcess.command(List.of("-Xmx2g"), "load", csv.toString(), "--data", data.toString(),
+            Process load = NokvProgram.tool(List.of("-Xmx2g")).start("load", csv.toString(), "--data", data.toString(),
                     "--temp-dir", directory.toString(), "--json");
             load.getInputStream().readAllBytes();
             if (load.waitFor() != 0) {
@@ -75,10 +76,10 @@ final class TreeSystems implements AutoCloseable {
             }
             Files.delete(csv);
         }
-        NokvProcess server = NokvProcess.serve(data, HEAP);
+        ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx" + HEAP)), data);
         opened.push(server);
         return new SqlTarget(server.connect(),
-                () -> server.process().info().totalCpuDuration().orElse(Duration.ZERO).toNanos());
+                () -> server.cpuTime().toNanos());
     }
 
     private SqlTarget postgres(Path data, boolean isLoaded) throws IOException, SQLException {

@@ -29,10 +29,11 @@ class LargeWindowTest {
                 statement.execute("SET statement_timeout = '1h'");
                 for (int first = 0; first < FILES; first += FILES_PER_DIRECTORY) {
                     // The order of the paths is that of the sizes.
-                    statement.execute("""
-                            INSERT INTO files (path, type, size)
-                            SELECT '/datasets/train/part-%09d/sample-' || (1000000000 + i) || '.jpg', 'FILE', i FROM generate_series(%d, %d) i"""
-                            .formatted(first, first, first + FILES_PER_DIRECTORY - 1));
+                    statement.execute(
+                            """
+                                    INSERT INTO files (path, type, size)
+                                    SELECT '/datasets/train/part-%09d/sample-' || (1000000000 + i) || '.jpg', 'FILE', i FROM generate_series(%d, %d) i"""
+                                    .formatted(first, first, first + FILES_PER_DIRECTORY - 1));
                 }
                 connection.setAutoCommit(false);
                 statement.setFetchSize(50_000);
