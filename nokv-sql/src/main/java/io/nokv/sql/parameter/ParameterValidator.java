@@ -263,13 +263,25 @@ public abstract class ParameterValidator extends TypedValidator {
                 : Stream.of(query);
     }
 
+    /** Keeps the frame of a window that is based on another, as in {@code OVER (w ROWS 1 PRECEDING)}. Calcite would drop it. */
+    @Override
+    public SqlWindow resolveWindow(SqlNode windowOrName, SqlValidatorScope scope) {
+        SqlWindow resolved = super.resolveWindow(windowOrName, scope);
+        SqlWindow written = written(windowOrName, scope);
+        resolved.setLowerBound(written.getLowerBound());
+        resolved.setUpperBound(written.getUpperBound());
+        return resolved;
+    }
+
+    private SqlWindow written(SqlNode windowOrName, SqlValidatorScope scope) {
+        return windowOrName instanceof SqlIdentifier name ? getWindowByName(name, scope) : (SqlWindow) windowOrName;
+    }
+
     @Override
     public void validateWindow(SqlNode windowOrName, SqlValidatorScope scope, @Nullable SqlCall call) {
         SqlWindow resolved = resolveWindow(windowOrName, scope);
-        SqlWindow written = windowOrName instanceof SqlIdentifier name
-                ? getWindowByName(name, scope)
-                : (SqlWindow) windowOrName;
-        WindowFrames.withOrder(written, resolved, () -> super.validateWindow(windowOrName, scope, call));
+        WindowFrames.withOrder(written(windowOrName, scope), resolved,
+                () -> super.validateWindow(windowOrName, scope, call));
         frames().validate(resolved, scope);
     }
 

@@ -49,7 +49,13 @@ final class WindowQueries {
         List<String> declared = new ArrayList<>();
         for (int i = random.nextInt(3); i >= 0; i--) {
             boolean isUnique = random.nextInt(3) == 0;
-            String window = "(" + window(isUnique) + ")";
+            Key key = pick(KEYS);
+            String order = order(key, isUnique);
+            if (random.nextInt(4) == 0) {
+                declared.add("base" + i + " AS (" + order + ")");
+                order = "base" + i;
+            }
+            String window = "(" + order + (random.nextInt(8) == 0 ? "" : frame(key, isUnique)) + ")";
             if (random.nextInt(3) == 0) {
                 declared.add("w" + i + " AS " + window);
                 window = "w" + i;
@@ -62,17 +68,16 @@ final class WindowQueries {
                 + (declared.isEmpty() ? "" : " WINDOW " + String.join(", ", declared)) + " ORDER BY i";
     }
 
-    private String window(boolean isUnique) {
-        Key key = pick(KEYS);
-        String order = pick(List.of("", "PARTITION BY g ")) + "ORDER BY " + key.column
-                + pick(List.of("", " DESC", " NULLS FIRST", " DESC NULLS LAST"));
-        if (random.nextInt(8) == 0) {
-            return order + (isUnique ? ", i" : "");
-        }
+    private String order(Key key, boolean isUnique) {
+        return pick(List.of("", "PARTITION BY g ")) + "ORDER BY " + key.column
+                + pick(List.of("", " DESC", " NULLS FIRST", " DESC NULLS LAST")) + (isUnique ? ", i" : "");
+    }
+
+    private String frame(Key key, boolean isUnique) {
         List<String> offsets = isUnique ? List.of("0", "1", "2", "2 * 3", "100") : key.offsets;
         int start = random.nextInt(4);
         int end = Math.max(start, 1 + random.nextInt(4));
-        return order + (isUnique ? ", i ROWS" : " RANGE") + " BETWEEN " + bound(start, offsets) + " AND "
+        return (isUnique ? " ROWS" : " RANGE") + " BETWEEN " + bound(start, offsets) + " AND "
                 + bound(end, offsets);
     }
 
