@@ -44,8 +44,14 @@ public final class Jsonb implements JsonValue, Comparable<Jsonb> {
     private final List<Jsonb> children;
     private final long weight;
     private final int depth;
+    private final boolean isAttributes;
 
     private Jsonb(Kind kind, Object scalar, List<String> keys, List<Jsonb> children) {
+        this(kind, scalar, keys, children, false);
+    }
+
+    private Jsonb(Kind kind, Object scalar, List<String> keys, List<Jsonb> children, boolean isAttributes) {
+        this.isAttributes = isAttributes;
         this.kind = kind;
         this.scalar = scalar;
         this.keys = keys;
@@ -103,7 +109,7 @@ public final class Jsonb implements JsonValue, Comparable<Jsonb> {
         };
     }
 
-    private static Jsonb number(String text) {
+    static Jsonb number(String text) {
         try {
             return of(new BigDecimal(text));
         } catch (NumberFormatException e) {
@@ -147,6 +153,15 @@ public final class Jsonb implements JsonValue, Comparable<Jsonb> {
         return object(members.entrySet().stream()
                 .map(member -> Map.entry(member.getKey(), member.getValue() == null ? NULL : of(member.getValue())))
                 .toList());
+    }
+
+    /** Returns this object of strings as a value of the column {@code xattrs}. Only containment tests distinguish the two: see {@link AttributeJson}. */
+    public Jsonb asAttributes() {
+        return new Jsonb(kind, scalar, keys, children, true);
+    }
+
+    boolean isAttributes() {
+        return isAttributes;
     }
 
     private static int utf8Length(String text) {

@@ -26,14 +26,19 @@ public final class JsonbOperations {
                 : containsNested(whole, part, tick);
     }
 
-    private static boolean containsNested(Jsonb whole, Jsonb part, Runnable tick) {
+    static boolean containsNested(Jsonb whole, Jsonb part, Runnable tick) {
         tick.run();
         if (whole.kind() != part.kind() || whole.isScalar()) {
             return whole.equals(part);
         }
         for (Map.Entry<String, Jsonb> member : part.members()) {
             Jsonb own = whole.member(member.getKey());
-            if (own == null || !containsNested(own, member.getValue(), tick)) {
+            if (own == null) {
+                return false;
+            }
+            Jsonb wanted = member.getValue();
+            if (!containsNested(whole.isAttributes() ? AttributeJson.readAs(own, wanted.kind()) : own,
+                    part.isAttributes() ? AttributeJson.readAs(wanted, own.kind()) : wanted, tick)) {
                 return false;
             }
         }

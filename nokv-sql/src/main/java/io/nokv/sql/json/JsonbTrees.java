@@ -35,7 +35,7 @@ public final class JsonbTrees {
             }
             case OBJECT -> {
                 List<Map.Entry<String, Jsonb>> members = value.members();
-                out.varint(members.size());
+                out.u8(value.isAttributes() ? 1 : 0).varint(members.size());
                 for (Map.Entry<String, Jsonb> member : members) {
                     writeText(member.getKey(), out);
                     write(member.getValue(), out);
@@ -62,13 +62,15 @@ public final class JsonbTrees {
                 yield Jsonb.array(elements);
             }
             case OBJECT -> {
+                boolean isAttributes = in.u8() != 0;
                 String[] keys = new String[in.varint(in.remaining())];
                 Jsonb[] values = new Jsonb[keys.length];
                 for (int i = 0; i < keys.length; i++) {
                     keys[i] = in.utf8();
                     values[i] = read(in);
                 }
-                yield Jsonb.sortedObject(List.of(keys), List.of(values));
+                Jsonb object = Jsonb.sortedObject(List.of(keys), List.of(values));
+                yield isAttributes ? object.asAttributes() : object;
             }
         };
     }

@@ -268,7 +268,7 @@ public final class FileReader {
 
         Jsonb of(long inode) {
             Map<String, @Nullable String> own = found.get(inode);
-            return own == null ? NO_XATTRS : Jsonb.ofTexts(own);
+            return own == null ? NO_XATTRS : Jsonb.ofTexts(own).asAttributes();
         }
     }
 }
