@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.calcite.schema.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
     public interface Scan extends StreamingOperator {
         /** Returns whether the scan evaluates conditions beyond its bounds. */
         boolean filters();
+
+        /** Returns the way in which the scan reads its rows. */
+        AccessPath accessPath();
 
         /** Returns the table as the regions know it, or null if they cannot scan it. */
         RegionScans.@Nullable Table regionTable();

@@ -4,11 +4,15 @@ import io.nokv.base.port.ReadMeter;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.column.EntryRows;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An operator of EXPLAIN ANALYZE: counts what {@code measured} does in each execution. It divides no scan, so one thread counts. */
 public final class MeasuredOperator implements StreamingOperator {
@@ -22,6 +26,23 @@ public final class MeasuredOperator implements StreamingOperator {
         private final Set<Long> regions = new HashSet<>();
         private long fragments;
         private long receivedBytes;
+        /** The access paths of the current opening in the order of their use, and the distinct such lists of the earlier ones. */
+        private List<AccessPath> paths = new ArrayList<>();
+        private final Set<List<AccessPath>> earlierPaths = new LinkedHashSet<>();
+
+        /** Returns the access paths that the operator itself has used, such as "walk, scan". Openings that differ are separated by semicolons. */
+        public String access() {
+            return Stream.concat(earlierPaths.stream(), Stream.of(paths)).filter(each -> !each.isEmpty()).distinct()
+                    .map(each -> each.stream().map(AccessPath::label).collect(Collectors.joining(", ")))
+                    .collect(Collectors.joining("; "));
+        }
+
+        /** Adds an access path to the current opening. */
+        public void used(AccessPath path) {
+            if (paths.isEmpty() || paths.getLast() != path) {
+                paths.add(path);
+            }
+        }
 
         public synchronized int regions() {
             return regions.size();
@@ -43,9 +64,11 @@ public final class MeasuredOperator implements StreamingOperator {
             receivedBytes += bytes;
         }
 
-        /** Counts an opening in the regions. */
+        /** Counts an opening, here or in the regions. */
         public void opened() {
             loops++;
+            earlierPaths.add(paths);
+            paths = new ArrayList<>();
         }
 
         /** Adds what the operator did in a region. */
@@ -95,6 +118,14 @@ public final class MeasuredOperator implements StreamingOperator {
         });
     }
 
+    /** Adds an access path to the counts of the innermost running operator, if the execution is measured. */
+    static void record(AccessPath path, Execution execution) {
+        Running running = execution.stateOf(Running.class, () -> null);
+        if (running != null) {
+            running.counts.used(path);
+        }
+    }
+
     @Override
     public Fragment fragment() {
         return measured.fragment();
@@ -129,7 +160,7 @@ public final class MeasuredOperator implements StreamingOperator {
             this.execution = execution;
             this.counts = counts(execution);
             this.running = execution.stateOf(Running.class, Running::new);
-            counts.loops++;
+            counts.opened();
         }
 
         private <T> T step(Supplier<T> work) {

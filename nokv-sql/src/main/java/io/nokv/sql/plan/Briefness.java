@@ -27,7 +27,9 @@ final class Briefness {
     private Briefness() {}
 
     static boolean of(RelNode rel, PlanNode plan) {
-        for (PlanNode at = plan; at != null; at = at.inputs().isEmpty() ? null : at.inputs().getFirst()) {
+        for (PlanNode at = plan.usual(); at != null; at = at.inputs().isEmpty()
+                ? null
+                : at.inputs().getFirst().usual()) {
             if (at.inputs().size() > 1 || !OPERATORS.contains(at.name()) || at.rows() > MOST_VALUES) {
                 return false;
             }

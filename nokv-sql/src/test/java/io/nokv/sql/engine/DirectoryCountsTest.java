@@ -68,12 +68,12 @@ final class DirectoryCountsTest {
 
     private void compareAll(SqlUnderTest sql) {
         String path = pick(sql.lines("SELECT path FROM files UNION ALL VALUES (''), ('/missing')"));
-        for (String below : List.of("", "path LIKE '" + path + "/%'", "starts_with(path, '" + path + "/')",
-                "path LIKE '/d_/%'")) {
+        for (String below : List.of("", "path LIKE '" + path + "/%'", "starts_with(path, '" + path + "/')")) {
             compare(sql, "", "files", below, "");
+            compare(sql, "", "SUBTREE('/')", below, "");
         }
         compare(sql, "mount, ", "all_mounts.files", "", " GROUP BY mount");
-        for (String pattern : List.of(path + "/%", "%1", path + "%")) {
+        for (String pattern : List.of(path + "/%", "%1", path + "%", "/d_/%")) {
             assertEquals(sql.lines("SELECT count(*) FROM files WHERE path LIKE ? AND " + READ_THEM, pattern),
                     sql.lines("SELECT count(*) FROM files WHERE path LIKE ?", pattern), pattern);
         }

@@ -59,7 +59,7 @@ public record KeyBounds(List<Part> parts, List<EntryEdge> edges, List<KeyBounds>
             return new Span(prefix, true, null, false, true, false);
         }
 
-        boolean isPoint() {
+        public boolean isPoint() {
             return low != null && low == high && lowIncluded && highIncluded;
         }
     }

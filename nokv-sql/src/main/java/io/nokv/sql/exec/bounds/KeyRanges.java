@@ -1,16 +1,15 @@
 package io.nokv.sql.exec.bounds;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.TextOrder;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -28,6 +27,12 @@ public final class KeyRanges {
     }
 
     private KeyRanges() {}
+
+    /** Returns the mounts that the first part names, or else all mounts of a view, in order. */
+    public static List<String> mounts(KeyBounds bounds, Frame frame, NamespaceView view) {
+        List<String> named = texts(bounds, 0, null, frame);
+        return named != null ? named : view.mounts().stream().map(Mount::name).sorted(TextOrder::compare).toList();
+    }
 
     /** Texts of a part whose spans are points; null: all. */
     public static List<String> texts(KeyBounds bounds, int part, Object[] row, Frame frame) {
@@ -50,18 +55,23 @@ public final class KeyRanges {
         if (bounds.parts().size() <= part) {
             return List.of(Longs.ALL);
         }
+        return longs(bounds.parts().get(part).spans(), 0, row, frame);
+    }
+
+    /** Returns the integers from {@code min} on that are within some spans. */
+    public static List<Longs> longs(List<KeyBounds.Span> spans, long min, Object[] row, Frame frame) {
         List<Longs> ranges = new ArrayList<>();
-        for (KeyBounds.Span span : bounds.parts().get(part).spans()) {
+        for (KeyBounds.Span span : spans) {
             if (span.several()) {
                 for (Object value : values(List.of(span), row, frame)) {
                     long point = (Long) value;
-                    if (point >= 0) {
+                    if (point >= min) {
                         ranges.add(new Longs(point, point));
                     }
                 }
                 continue;
             }
-            Longs range = range(span, row, frame);
+            Longs range = range(span, min, row, frame);
             if (range != null) {
                 ranges.add(range);
             }
@@ -82,8 +92,8 @@ public final class KeyRanges {
         return merged;
     }
 
-    private static Longs range(KeyBounds.Span span, Object[] row, Frame frame) {
-        long from = 0;
+    private static Longs range(KeyBounds.Span span, long min, Object[] row, Frame frame) {
+        long from = min;
         long to = Long.MAX_VALUE;
         if (span.low() != null) {
             Object low = span.low().eval(row, frame);
@@ -91,7 +101,7 @@ public final class KeyRanges {
                 return null;
             }
             if (span.isPoint() && low instanceof Long point) {
-                return point < 0 ? null : new Longs(point, point);
+                return point < min ? null : new Longs(point, point);
             }
             BigDecimal value = decimal(low);
             BigDecimal least = value.setScale(0, RoundingMode.CEILING);
@@ -101,7 +111,7 @@ public final class KeyRanges {
             if (least.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
                 return null;
             }
-            from = Math.max(0, least.max(BigDecimal.ZERO).longValueExact());
+            from = least.max(BigDecimal.valueOf(min)).longValueExact();
         }
         if (span.high() != null) {
             Object high = span.high().eval(row, frame);
@@ -113,7 +123,7 @@ public final class KeyRanges {
             if (!span.highIncluded() && most.compareTo(value) == 0) {
                 most = most.subtract(BigDecimal.ONE);
             }
-            if (most.signum() < 0) {
+            if (most.compareTo(BigDecimal.valueOf(min)) < 0) {
                 return null;
             }
             to = most.min(BigDecimal.valueOf(Long.MAX_VALUE)).longValueExact();
@@ -232,37 +242,6 @@ public final class KeyRanges {
         return names;
     }
 
-    /** Values of extended attributes, which are given as bytes or as text. */
-    public static List<XattrValues> values(KeyBounds bounds, int part, Object[] row, Frame frame) {
-        List<KeyBounds.Span> spans = bounds.parts().get(part).spans();
-        if (bounds.parts().get(part).isPoints()) {
-            TreeSet<byte[]> points = new TreeSet<>(Arrays::compareUnsigned);
-            values(spans, row, frame).forEach(value -> points.add(bytes(value)));
-            return points.stream().map(XattrValues::of).toList();
-        }
-        List<XattrValues> ranges = new ArrayList<>();
-        for (KeyBounds.Span span : spans) {
-            Object low = span.low() == null ? null : span.low().eval(row, frame);
-            Object high = span.high() == null ? null : span.high().eval(row, frame);
-            if (span.low() != null && low == null || span.high() != null && high == null) {
-                continue;
-            }
-            byte[] from = low == null ? Bytes.EMPTY : bytes(low);
-            if (span.prefix()) {
-                ranges.add(XattrValues.beginningWith(from));
-                continue;
-            }
-            byte[] to = high == null ? null : bytes(high);
-            ranges.add(new XattrValues(low == null || span.lowIncluded() ? from : Bytes.successor(from),
-                    to == null || !span.highIncluded() ? to : Bytes.successor(to)));
-        }
-        return ranges;
-    }
-
-    private static byte[] bytes(Object value) {
-        return value instanceof byte[] bytes ? bytes : TextOrder.bytes((String) value);
-    }
-
     /** The name that SQL shows as exactly this text; null when no name is shown so. */
     public static FileName nameShownAs(String text) {
         try {
@@ -281,7 +260,7 @@ public final class KeyRanges {
             if (low == null) {
                 return null;
             }
-            byte[] bytes = TextOrder.bytes((String) low);
+            byte[] bytes = span.prefix() ? PathRange.startingWith((String) low).from() : TextOrder.bytes((String) low);
             // Texts with escapes may differ from the name of the same bytes: include it, the residual decides.
             boolean included = span.lowIncluded() || ((String) low).indexOf('\\') >= 0;
             from = included ? NameBounds.ceiling(bytes) : NameBounds.above(bytes);

@@ -71,6 +71,10 @@ public record PathRange(byte[] from, byte @Nullable [] to) {
         return common;
     }
 
+    boolean isEmpty() {
+        return !endsAfter(from);
+    }
+
     private boolean endsAfter(byte[] key) {
         return to == null || Arrays.compareUnsigned(to, key) > 0;
     }

@@ -89,6 +89,11 @@ public final class BlockConditions {
         return !Set.of("path", "depth", "target", "xattrs").contains(column);
     }
 
+    /** Returns whether {@link #within} accepts a column. */
+    public static boolean isNumber(String column) {
+        return BlockReader.number(column) != null || BlockReader.time(column) != null;
+    }
+
     /** Returns a condition that an execution computes once. */
     public static Condition computed(Function<Frame, Condition> condition) {
         return (Unbound) (frame, _) -> condition.apply(frame);

@@ -2,30 +2,19 @@ package io.nokv.sql.exec.index;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.IndexedColumn;
+import io.nokv.sql.exec.bounds.ColumnRange;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.expr.TextOrder;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The translation of SQL values into ranges of index keys. The ranges may include too much, because every condition is checked on the rows. */
-public sealed interface IndexDomain {
-    /** Returns the keys between two values that are not NULL. Null is no bound. */
-    List<PathRange> between(@Nullable Object low, boolean lowIncluded, @Nullable Object high, boolean highIncluded);
-
-    /** Returns the keys of the texts that start with a prefix. */
-    default List<PathRange> startingWith(String prefix) {
-        return between(null, false, null, false);
-    }
-
-    /** Returns the keys of NULL, or null if the index lacks them. */
-    default @Nullable List<PathRange> nulls() {
-        return List.of(withPrefix(new byte[]{IndexedColumn.ABSENT}));
-    }
-
+/** The keys of a secondary index for the values of a column or of an extended attribute. */
+public sealed interface IndexDomain extends ColumnRange.Domain {
     static PathRange withPrefix(byte[] prefix) {
         return new PathRange(prefix, Bytes.prefixEnd(prefix));
     }
@@ -42,6 +31,11 @@ public sealed interface IndexDomain {
                     ? bound(text, highIncluded || !isPlain(text))
                     : Bytes.prefixEnd(FIRST);
             return Bytes.ORDER.compare(from, to) < 0 ? List.of(new PathRange(from, to)) : List.of();
+        }
+
+        @Override
+        public List<PathRange> nulls() {
+            return List.of(withPrefix(new byte[]{IndexedColumn.ABSENT}));
         }
 
         /** A text with escapes can differ from the name that has the same bytes. */
@@ -105,15 +99,14 @@ public sealed interface IndexDomain {
                     ? value.setScale(0, RoundingMode.CEILING)
                     : value.setScale(0, RoundingMode.FLOOR).add(BigDecimal.ONE);
         }
-
-        @Override
-        public List<PathRange> nulls() {
-            return List.of();
-        }
     }
 
-    /** The values of an extended attribute, as raw bytes. SQL orders texts with escapes differently, so an inequality reads all values. */
+    /** The values of an extended attribute, as raw bytes. The bounds are texts or bytes. */
     record AttributeValues() implements IndexDomain {
+        /** Longer bounds are cut, because each of their bytes costs a seek. */
+        private static final int MAX_BOUND_BYTES = 64;
+        private static final byte[] BACKSLASH = {'\\'};
+
         @Override
         public List<PathRange> between(@Nullable Object low, boolean lowIncluded, @Nullable Object high,
                 boolean highIncluded) {
@@ -121,17 +114,41 @@ public sealed interface IndexDomain {
                 byte[] value = text.getBytes(StandardCharsets.UTF_8);
                 return List.of(new PathRange(value, Bytes.successor(value)));
             }
-            return List.of(PathRange.ALL);
+            if (low instanceof String || high instanceof String) {
+                return betweenTexts((String) low, (String) high);
+            }
+            return List.of(new PathRange(
+                    low instanceof byte[] from ? (lowIncluded ? from : Bytes.successor(from)) : Bytes.EMPTY,
+                    high instanceof byte[] to ? (highIncluded ? Bytes.successor(to) : to) : null));
+        }
+
+        /**
+         * SQL orders a text by the bytes that its escapes stand for, and the index by the escapes themselves. The two orders can disagree only about a
+         * value that has a backslash after a prefix of a bound, so those values are read as well.
+         */
+        private static List<PathRange> betweenTexts(@Nullable String low, @Nullable String high) {
+            byte[] from = low == null ? Bytes.EMPTY : cut(TextOrder.bytes(low));
+            byte[] last = high == null ? Bytes.EMPTY : cut(TextOrder.bytes(high));
+            List<PathRange> ranges = new ArrayList<>();
+            ranges.add(new PathRange(from,
+                    high == null
+                            ? null
+                            : last.length < MAX_BOUND_BYTES ? Bytes.successor(last) : Bytes.prefixEnd(last)));
+            for (byte[] bound : List.of(from, last)) {
+                for (int length = 0; length < bound.length; length++) {
+                    ranges.add(withPrefix(Bytes.concat(Arrays.copyOf(bound, length), BACKSLASH)));
+                }
+            }
+            return ranges;
+        }
+
+        private static byte[] cut(byte[] bound) {
+            return Arrays.copyOf(bound, Math.min(bound.length, MAX_BOUND_BYTES));
         }
 
         @Override
         public List<PathRange> startingWith(String prefix) {
-            return List.of(withPrefix(prefix.getBytes(StandardCharsets.UTF_8)));
-        }
-
-        @Override
-        public @Nullable List<PathRange> nulls() {
-            return null;
+            return List.of(prefix.isEmpty() ? PathRange.ALL : withPrefix(prefix.getBytes(StandardCharsets.UTF_8)));
         }
     }
 }

@@ -1,18 +1,15 @@
 package io.nokv.sql.exec.index;
 
 import io.nokv.fsmeta.api.ColumnIndex;
-import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
-import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.api.XattrValues;
+import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
+import io.nokv.fsmeta.api.XattrIndex;
+import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +112,7 @@ abstract class IndexProbe implements AutoCloseable {
 
         private void offer(IndexedRows.Row row) {
             complete |= keys.size() >= count && !Values.same(last, row.values()[field]);
-            if (!complete && row.matches()) {
+            if (!complete && rows.matches(row, source.execution())) {
                 keys.add(row.key());
                 last = row.values()[field];
                 complete = keys.size() >= count && !withTies;
@@ -162,66 +159,55 @@ abstract class IndexProbe implements AutoCloseable {
         }
     }
 
-    /** The entries of the inodes within ranges of an index on an extended attribute. */
+    /** The entries of the inodes that an index on an extended attribute returns. */
     static final class OfAttribute extends IndexProbe {
-        private final IndexSelector.Source source;
-        private final XattrName attribute;
-        private final Iterator<PathRange> ranges;
-        private final List<Long> inodes = new ArrayList<>();
-        private @Nullable Rows<NamespaceView.InodeXattr> rows;
-        private boolean complete;
+        /** Rejecting this many entries of the index takes about as long as fetching one file with its attributes. */
+        private static final int REJECTED_PER_KEY = 128;
 
-        OfAttribute(String index, IndexSelector.Source source, XattrName attribute, List<PathRange> ranges) {
-            super(index);
+        private final IndexSelector.Source source;
+        private final AttributeCursor entries;
+        private final List<Long> inodes = new ArrayList<>();
+        private long reported;
+
+        /** @param values the stored values to read, of which {@code test} selects some */
+        OfAttribute(XattrIndex index, IndexSelector.Source source, List<PathRange> values, AttributeFilter.Test test) {
+            super(index.name());
             this.source = source;
-            this.attribute = attribute;
-            this.ranges = ranges.iterator();
+            this.entries = new AttributeCursor(source.execution(), source.view(), source.mount(), index.attribute(),
+                    values, entry -> test.accepts(FileRow.textOf(entry.xattr().value())));
+        }
+
+        private long cost() {
+            return inodes.size() + entries.rejected() / REJECTED_PER_KEY;
         }
 
         @Override
         int step(int limit) {
-            int read = 0;
-            if (inodes.isEmpty()) {
-                readInode();
-            }
             // It reads one row ahead, to notice the end.
-            for (; read < limit && !complete; read++) {
-                readInode();
+            while (!entries.isFinished() && cost() <= reported + limit) {
+                InodeXattr entry = entries.step();
+                if (entry != null) {
+                    inodes.add(entry.inode());
+                }
             }
-            for (int at = 0; complete && at < inodes.size(); at += MAX_STEP) {
+            for (int at = 0; entries.isFinished() && at < inodes.size(); at += MAX_STEP) {
                 source.execution().tick(MAX_STEP);
                 source.view().namesOf(source.mount(), inodes.subList(at, Math.min(inodes.size(), at + MAX_STEP)))
                         .forEach(entry -> keys.add(new EntryKey(entry.parent(), entry.name())));
             }
+            int read = (int) Math.min(limit, cost() - reported);
+            reported += read;
             return read;
-        }
-
-        private void readInode() {
-            NamespaceView.InodeXattr next = rows == null ? null : rows.next();
-            while (next == null && ranges.hasNext()) {
-                close();
-                PathRange range = ranges.next();
-                rows = Objects.requireNonNull(
-                        source.view().findXattrs(source.mount(), attribute, new XattrValues(range.from(), range.to())));
-                next = rows.next();
-            }
-            complete = next == null;
-            if (next != null) {
-                inodes.add(next.inode());
-            }
         }
 
         @Override
         boolean isComplete() {
-            return complete;
+            return entries.isFinished();
         }
 
         @Override
         public void close() {
-            if (rows != null) {
-                rows.close();
-                rows = null;
-            }
+            entries.close();
         }
     }
 }

@@ -14,8 +14,8 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.bounds.PathRange;
+import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.tree.FileReader;
-import io.nokv.sql.exec.tree.FileScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.TextOrder;
 import java.util.ArrayList;
@@ -25,15 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choice between the indexes of a mount and a scan, for one table of entries in one execution. It needs no statistics: it reads all suitable
+ * The search for an index that is cheaper than a scan, for one table of entries in one execution. It needs no statistics: it reads all suitable
  * indexes in turns, and stops when one has returned all its keys or when a scan would be cheaper. The keys are then sorted into the order of the
  * table, so the plan above receives the same rows in the same order as from a scan. Immutable.
  */
-public final class IndexSelector implements IndexChoice.Selector {
+public final class IndexSelector {
     /** A scan reads about this many entries in the time that fetching one by its key takes. */
     private static final long SCANNED_PER_KEY = 32;
     /** Up to {@link #FEW_KEYS}, either plan is fast, and the index needs only this advantage. */
@@ -51,7 +50,7 @@ public final class IndexSelector implements IndexChoice.Selector {
      * @param walk the bounds of the scan
      * @param byPath whether the rows are needed in the order of their paths instead of their keys
      */
-    public record Table(KeyBounds key, @Nullable Expr asOf, FileScan.Bounds walk, boolean byPath) {}
+    public record Table(KeyBounds key, @Nullable Expr asOf, WalkBounds walk, boolean byPath) {}
 
     /**
      * The rows that the plan above needs.
@@ -122,8 +121,12 @@ public final class IndexSelector implements IndexChoice.Selector {
         return rows;
     }
 
-    @Override
-    public boolean select(Execution x) {
+    /**
+     * Probes the indexes, and returns whether {@link #rows} can now be opened.
+     *
+     * @param atAnyCost whether to take an index even if the scan is cheaper
+     */
+    public boolean select(Execution x, boolean atAnyCost) {
         State state = x.stateOf(this, State::new);
         x.budget().release(state.selection == null ? 0 : state.selection.bytes);
         state.selection = null;
@@ -132,29 +135,32 @@ public final class IndexSelector implements IndexChoice.Selector {
         if (source != null) {
             try (Probes probes = new Probes()) {
                 open(source, probes);
-                IndexProbe winner = probes.competing.isEmpty() ? null : race(source, probes.competing);
+                IndexProbe winner = probes.competing.isEmpty() ? null : race(source, probes.competing, atAnyCost);
                 state.selection = winner == null ? null : sorted(source, winner);
             }
         }
         return state.selection != null;
     }
 
-    @Override
-    public IndexChoice.Decision explain(Execution x) {
+    /** Returns the names of the indexes that might serve a user who sees only a part of the mount. Returns null for any other user. */
+    public @Nullable List<String> concealedIndexes(Execution x) {
         Source source = source(x);
-        if (source != null && source.isRestricted()) {
-            try (Probes probes = new Probes()) {
-                open(source, probes);
-                return new IndexChoice.Decision(!probes.suitable.isEmpty(),
-                        probes.suitable.stream().distinct().collect(Collectors.joining(" or ")), true);
-            }
+        if (source == null || !source.isRestricted()) {
+            return null;
         }
+        try (Probes probes = new Probes()) {
+            open(source, probes);
+            return probes.suitable.stream().distinct().toList();
+        }
+    }
+
+    /** Returns the index that the execution has selected last, or would select. Returns null for none. */
+    public @Nullable String selectedIndex(Execution x, boolean atAnyCost) {
         State state = x.stateOf(this, State::new);
         if (!state.decided) {
-            select(x);
+            select(x, atAnyCost);
         }
-        return new IndexChoice.Decision(state.selection != null, state.selection == null ? "" : state.selection.index,
-                false);
+        return state.selection == null ? null : state.selection.index;
     }
 
     /** Returns null unless the query reads one mount, and that mount has an index that might help. */
@@ -192,14 +198,17 @@ public final class IndexSelector implements IndexChoice.Selector {
         for (XattrIndex index : terms.attributes().isEmpty()
                 ? List.<XattrIndex>of()
                 : source.view.indexes(source.mount)) {
-            terms.attributes().stream().filter(_ -> index.ready())
-                    .flatMap(term -> term.apply(source.execution).stream())
-                    .filter(attribute -> attribute.name().equals(index.attribute().escaped()))
-                    .map(IndexTerms.Attribute::values).reduce(PathRange::intersection).ifPresent(values -> {
-                        probes.suitable.add(index.name());
-                        probes.opened.add(new IndexProbe.OfAttribute(index.name(), source, index.attribute(), values));
-                        probes.competing.add(probes.opened.getLast());
-                    });
+            String name = index.attribute().escaped();
+            AttributeFilter filter = AttributeFilter.allOf(name,
+                    terms.attributes().stream().filter(_ -> index.ready())
+                            .flatMap(term -> term.bind(source.execution).stream())
+                            .filter(each -> each.name().equals(name)).toList());
+            if (filter != null) {
+                probes.suitable.add(index.name());
+                probes.opened.add(new IndexProbe.OfAttribute(index, source, Objects.requireNonNull(filter.values()),
+                        filter.test()));
+                probes.competing.add(probes.opened.getLast());
+            }
         }
     }
 
@@ -239,12 +248,14 @@ public final class IndexSelector implements IndexChoice.Selector {
     }
 
     /** Returns the probe that completes first, or null if a scan is cheaper. */
-    private @Nullable IndexProbe race(Source source, List<IndexProbe> probes) {
+    private @Nullable IndexProbe race(Source source, List<IndexProbe> probes, boolean atAnyCost) {
         ScanSize size = new ScanSize(source, table.walk);
         long stopsAfter = demand.orders.isEmpty() ? Math.clamp(count(source.execution), 1, MAX_KEYS) : MAX_KEYS;
-        boolean wholeMount = table.walk.equals(FileScan.Bounds.NONE);
+        boolean wholeMount = table.walk.equals(WalkBounds.NONE);
         for (long wanted = FIRST_KEYS;; wanted *= 2) {
-            long allowed = wanted == FIRST_KEYS && wholeMount ? wanted : affordable(size, wanted, stopsAfter);
+            long allowed = atAnyCost || (wanted == FIRST_KEYS && wholeMount)
+                    ? Math.min(wanted, MAX_KEYS)
+                    : affordable(size, wanted, stopsAfter);
             IndexProbe winner = null;
             for (IndexProbe probe : probes) {
                 if (probe.advanceTo(allowed, source.execution)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param withDirectories false if the conditions reject all directories
  */
-public record IndexTerms(Map<IndexedColumn, Ranges> columns, List<Function<Frame, List<Attribute>>> attributes,
+public record IndexTerms(Map<IndexedColumn, Ranges> columns, List<AttributeFilter.Source> attributes,
         boolean withDirectories) {
     /** The limit on the combinations of the ranges of several columns. */
     private static final int MAX_RANGES = 4_096;
@@ -29,9 +29,6 @@ public record IndexTerms(Map<IndexedColumn, Ranges> columns, List<Function<Frame
     public interface Ranges {
         List<PathRange> of(Frame frame);
     }
-
-    /** The values that an extended attribute must have. */
-    public record Attribute(String name, List<PathRange> values) {}
 
     /**
      * The first key of an ORDER BY.

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
@@ -14,6 +15,8 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.limit.RowMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -48,9 +51,14 @@ public final class IndexedRows {
         this.withXattrs = names.contains("xattrs");
     }
 
-    /** A row, and whether it meets the conditions. */
+    /** A row, and whether it meets the conditions that need no extended attributes. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Row(EntryKey key, Object[] values, boolean matches) {}
+    record Row(EntryKey key, Object[] values, boolean isCandidate) {}
+
+    /** Returns whether a row meets all conditions. As in a scan, those on extended attributes are evaluated only when the row is requested. */
+    boolean matches(Row row, Execution x) {
+        return row.isCandidate && (late == null || late.holds(row.values, x));
+    }
 
     int batchSize() {
         return withXattrs ? BATCH_WITH_XATTRS : BATCH;
@@ -77,10 +85,10 @@ public final class IndexedRows {
             RowMemory.Slot memory = x.stateOf(this, x.rowMemory()::newSlot);
             memory.set(0);
             for (int i = 0; i < rows.size(); i++) {
-                if (rows.get(i).matches) {
+                if (rows.get(i).isCandidate) {
                     Object[] values = RowReader.read(readers, source.mount(), Objects.requireNonNull(files.get(i)));
                     memory.add(MemoryBudget.weight(values));
-                    rows.set(i, new Row(rows.get(i).key, values, late == null || late.holds(values, x)));
+                    rows.set(i, new Row(rows.get(i).key, values, true));
                 }
             }
         }
@@ -94,28 +102,33 @@ public final class IndexedRows {
 
     /** Returns the matching rows of the keys. */
     Cursor cursor(IndexSelector.Source source, List<EntryKey> keys) {
+        AccessPath.INDEX.record(source.execution());
         return new Cursor() {
-            private Cursor batch = Cursor.empty();
+            private Iterator<Row> batch = Collections.emptyIterator();
             private int at;
 
             @Override
             public Object @Nullable [] next() {
-                Object[] row = batch.next();
-                while (row == null && at < keys.size()) {
-                    // Small batches come first, for a consumer that takes only a few rows.
-                    int end = Math.min(keys.size(), at + Math.clamp(at, BATCH_WITH_XATTRS, batchSize()));
-                    batch = Cursor.of(read(source, keys.subList(at, end)).stream().filter(Row::matches)
-                            .map(Row::values).toList());
-                    at = end;
-                    row = batch.next();
+                while (batch.hasNext() || at < keys.size()) {
+                    if (!batch.hasNext()) {
+                        // Small batches come first, for a consumer that takes only a few rows.
+                        int end = Math.min(keys.size(), at + Math.clamp(at, BATCH_WITH_XATTRS, batchSize()));
+                        batch = read(source, keys.subList(at, end)).iterator();
+                        at = end;
+                        continue;
+                    }
+                    Row row = batch.next();
+                    if (matches(row, source.execution())) {
+                        return row.values;
+                    }
                 }
-                return row;
+                return null;
             }
 
             @Override
             public void close() {
                 at = keys.size();
-                batch = Cursor.empty();
+                batch = Collections.emptyIterator();
             }
         };
     }

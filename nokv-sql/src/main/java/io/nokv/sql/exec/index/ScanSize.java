@@ -11,12 +11,11 @@ import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.exec.bounds.NameBounds;
 import io.nokv.sql.exec.bounds.PathRange;
+import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.tree.FileColumns;
-import io.nokv.sql.exec.tree.FileScan;
-import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.PathGlob;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** An estimate of how many entries a scan reads. It counts only as far as the caller needs. Used by one thread. */
 final class ScanSize {
@@ -30,22 +29,18 @@ final class ScanSize {
     private long known;
     private boolean exact;
 
-    ScanSize(IndexSelector.Source source, FileScan.Bounds bounds) {
+    ScanSize(IndexSelector.Source source, WalkBounds bounds) {
         this.source = source;
-        List<PathRange> given = value(bounds.ranges()) instanceof List<?> list
-                ? list.stream().map(PathRange.class::cast).toList()
-                : List.of(PathRange.ALL);
-        long depth = value(bounds.maxDepth()) instanceof Number limit ? limit.longValue() : Integer.MAX_VALUE;
-        if (value(bounds.glob()) instanceof String glob && glob.startsWith("/")) {
+        List<PathRange> given = bounds.ranges(source.execution());
+        long depth = bounds.maxDepth(source.execution());
+        PathGlob pattern = bounds.pattern(source.execution());
+        String glob = pattern == null ? "" : pattern.pattern();
+        if (glob.startsWith("/")) {
             given = PathRange.intersection(given, List.of(PathRange.startingWith(glob.split("[*?\\[{]", 2)[0])));
             depth = glob.contains("**") ? depth : Math.min(depth, FileRow.depth(glob));
         }
         this.ranges = given;
         this.maxDepth = Math.min(depth, Integer.MAX_VALUE);
-    }
-
-    private @Nullable Object value(@Nullable Expr bound) {
-        return bound == null ? null : bound.eval(null, source.execution());
     }
 
     /** Returns the estimate, or any number from {@code enough} on if it is at least that. */

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
@@ -87,6 +88,7 @@ public final class LookupJoin implements StreamingOperator {
 
     private Cursor over(Cursor input, Execution x) {
         NamespaceView view = x.tables(asOf);
+        AccessPath.LOOKUP.record(x);
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();
             private int batch = FIRST_BATCH;

@@ -133,6 +133,11 @@ public final class RegionScan implements StreamingOperator {
             return x.open(local, read, scan, whole);
         }
         fragment.measured().forEach(operator -> operator.counts(x).opened());
+        if (fragment.measured().isEmpty()) {
+            scan.accessPath().record(x);
+        } else {
+            fragment.measured().getFirst().counts(x).used(scan.accessPath());
+        }
         Cursor rows = new Results(x, whole.view(), mounts.iterator(), request);
         return merge == null ? rows : merge.apply(rows, x);
     }

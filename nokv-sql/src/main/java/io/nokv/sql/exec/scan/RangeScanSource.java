@@ -1,10 +1,6 @@
 package io.nokv.sql.exec.scan;
 
-import io.nokv.base.error.Invariant;
-import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import java.util.Iterator;
 import java.util.List;
@@ -29,17 +25,6 @@ final class RangeScanSource implements Source {
         return new RangeScanSource(inodes.stream().<Supplier<Rows<?>>>map(
                 range -> () -> scan.open(mount, range.from(), range.to() == Long.MAX_VALUE ? 0 : range.to() + 1))
                 .iterator());
-    }
-
-    /** Finds extended attributes by indexes that the mount has. */
-    static RangeScanSource byValue(NamespaceView view, String mount, List<XattrName> names, List<XattrValues> values) {
-        return new RangeScanSource(
-                names.stream().flatMap(name -> values.stream().<Supplier<Rows<?>>>map(range -> () -> {
-                    Rows<?> found = view.findXattrs(mount, name, range);
-                    Invariant.check(found != null, "the index on attribute " + name + " is missing at the"
-                            + " read version");
-                    return found;
-                })).iterator());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.scan;
 
+import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.TableColumn;
 import java.util.Iterator;
 import java.util.List;
@@ -17,6 +18,20 @@ public interface Source extends AutoCloseable {
 
     @Override
     void close();
+
+    static Source of(Rows<?> rows) {
+        return new Source() {
+            @Override
+            public Object next() {
+                return rows.next();
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        };
+    }
 
     static Source of(List<?> all) {
         Iterator<?> each = all.iterator();

@@ -2,7 +2,6 @@ package io.nokv.sql.exec.scan;
 
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.EntryBlock;
-import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -11,6 +10,7 @@ import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
@@ -27,7 +27,6 @@ import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.expr.Expr;
-import io.nokv.sql.expr.TextOrder;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -51,13 +50,12 @@ public final class TableScan implements Fragment.Scan {
         /** The primary key. */
         KEY,
         /** Entries by mount and inode. */
-        INODE,
-        /** Extended attributes by mount, name and value. */
-        VALUE
+        INODE
     }
 
     private final NamespaceTable table;
     private final Way way;
+    private final AccessPath accessPath;
     private final KeyBounds bounds;
     private final KeyBounds wanted;
     private final TableColumn.Reader[] readers;
@@ -85,6 +83,7 @@ public final class TableScan implements Fragment.Scan {
             Expr residual, Expr asOf) {
         this.table = table;
         this.way = way;
+        this.accessPath = isLookup(table, way, bounds) ? AccessPath.LOOKUP : AccessPath.SCAN;
         this.bounds = bounds;
         this.wanted = wanted;
         this.readers = RowReader.readers(table.columns(), columns);
@@ -106,6 +105,7 @@ public final class TableScan implements Fragment.Scan {
     private TableScan(KeyBounds bounds, boolean bytes, boolean merged, Expr asOf) {
         this.table = NamespaceTable.ENTRIES;
         this.way = Way.KEY;
+        this.accessPath = AccessPath.TOTALS;
         this.bounds = bounds;
         this.wanted = KeyBounds.ALL;
         this.readers = CountSource.COLUMNS;
@@ -135,6 +135,17 @@ public final class TableScan implements Fragment.Scan {
         return merged && view.grantedDirectories(mount) == null
                 ? view.totalsBelow(mount, Namespace.ROOT_INODE, bytes, x::tick)
                 : null;
+    }
+
+    /** Returns whether bounds name the rows of a table one by one. */
+    public static boolean isLookup(NamespaceTable table, Way way, KeyBounds bounds) {
+        return way == Way.INODE
+                || (bounds.parts().size() == table.keyColumns() && bounds.parts().getLast().isPoints());
+    }
+
+    @Override
+    public AccessPath accessPath() {
+        return accessPath;
     }
 
     @Override
@@ -167,13 +178,8 @@ public final class TableScan implements Fragment.Scan {
     @Override
     public ScanExtent.Slice wholeSlice(Execution x) {
         NamespaceView view = x.tables(asOf);
-        List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
         return new ScanExtent.Slice(view,
-                (mounts != null ? mounts : mountsOf(view)).stream().map(mount -> extent(x, mount)).toList(), true);
-    }
-
-    private static List<String> mountsOf(NamespaceView view) {
-        return view.mounts().stream().map(Mount::name).sorted(TextOrder::compare).toList();
+                KeyRanges.mounts(bounds, x, view).stream().map(mount -> extent(x, mount)).toList(), true);
     }
 
     private ScanExtent extent(Execution x, String mount) {
@@ -216,17 +222,21 @@ public final class TableScan implements Fragment.Scan {
     @Override
     public Cursor open(Execution x, ReadRequest request) {
         ScanExtent.Slice slice = x.slice(this);
+        // The operator that has divided a scan among regions reports it.
+        if (slice == null || slice.isWhole()) {
+            accessPath().record(x);
+        }
         if (slice != null) {
             Iterator<ScanExtent> extents = slice.extents().iterator();
             return scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(),
                     _ -> source(x, slice.view(), extents.next()), slice.isWhole() ? request.parts() : null);
         }
         NamespaceView view = x.tables(asOf);
-        List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
         if (table == NamespaceTable.MOUNTS) {
+            List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
             return scan(x, List.of("").iterator(), _ -> SmallTables.mounts(view, mounts), null);
         }
-        Iterator<String> each = (mounts != null ? mounts : mountsOf(view)).iterator();
+        Iterator<String> each = KeyRanges.mounts(bounds, x, view).iterator();
         return scan(x, each, mount -> source(x, view, mount), request.parts());
     }
 
@@ -243,8 +253,6 @@ public final class TableScan implements Fragment.Scan {
         return switch (way) {
             case KEY -> byKey(x, view, mount);
             case INODE -> new NameSource(view, mount, KeyRanges.longs(bounds, 1, null, x));
-            case VALUE -> RangeScanSource.byValue(view, mount, KeyRanges.attributes(bounds, 1, null, x),
-                    KeyRanges.values(bounds, 2, null, x));
         };
     }
 

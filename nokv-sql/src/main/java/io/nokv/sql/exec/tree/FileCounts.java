@@ -1,12 +1,11 @@
 package io.nokv.sql.exec.tree;
 
-import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.api.Reason;
-import io.nokv.sql.catalog.FileRow;
-import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.fsmeta.api.NamespaceView.EntryKey;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
@@ -14,84 +13,80 @@ import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.scan.CountSource;
+import io.nokv.sql.exec.scan.MountEntries;
+import io.nokv.sql.exec.scan.SourceCursor;
 import io.nokv.sql.expr.Expr;
-import io.nokv.sql.expr.TextOrder;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Rows (mount, parent, entries, bytes) that add up to the rows of {@code files} below one directory, without reading these rows. */
+/** Rows (mount, parent, entries, bytes) that add up to the rows of {@code files} or SUBTREE below one directory, without reading these rows. */
 public final class FileCounts implements Operator {
-    private static final FileColumns TYPE = new FileColumns(new int[]{NamespaceTable.FILES.column("type")});
+    /** The directory at which a walk would start. */
+    record Root(MountEntries.Tree tree, long inode) {}
 
-    private final KeyBounds mounts;
+    private final Function<Execution, @Nullable List<Root>> roots;
     private final Expr prefix;
     private final boolean bytes;
-    private final @Nullable Expr asOf;
 
     /**
+     * @param roots returns null if the walk has a limited depth
      * @param prefix returns the text with which all paths start, or null if the condition on the path is no prefix
      * @param bytes whether the query needs the sizes
      */
-    public FileCounts(KeyBounds mounts, Expr prefix, boolean bytes, @Nullable Expr asOf) {
-        this.mounts = mounts;
+    FileCounts(Function<Execution, @Nullable List<Root>> roots, Expr prefix, boolean bytes) {
+        this.roots = roots;
         this.prefix = prefix;
         this.bytes = bytes;
-        this.asOf = asOf;
     }
 
-    /** Returns whether the prefix selects a whole directory, and the user may read all of each mount. Otherwise the rows must be read. */
-    public boolean applies(Execution x) {
-        if (!(prefix.eval(null, x) instanceof String text && text.startsWith("/") && text.endsWith("/"))) {
+    /** Returns the counts of the table {@code files}. */
+    public static FileCounts of(KeyBounds mounts, Expr prefix, boolean bytes, @Nullable Expr asOf) {
+        return new FileCounts(x -> {
+            NamespaceView view = x.tables(asOf);
+            return KeyRanges.mounts(mounts, x, view).stream()
+                    .map(mount -> new Root(new MountEntries.Tree(view, mount, ""), Namespace.ROOT_INODE)).toList();
+        }, prefix, bytes);
+    }
+
+    /** Returns whether the prefix selects a whole directory, and the user may read all of each mount. Only then may the operator be opened. */
+    public boolean isAvailable(Execution x) {
+        if (!(prefix.eval(null, x) instanceof String text && text.endsWith("/"))) {
             return false;
         }
-        NamespaceView view = x.tables(asOf);
-        try {
-            for (String mount : mounts(x, view)) {
-                if (view.grantedDirectories(mount) != null) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (NamespaceException e) {
-            return requireMissingMount(e, false);
-        }
-    }
-
-    private List<String> mounts(Execution x, NamespaceView view) {
-        List<String> named = KeyRanges.texts(mounts, 0, null, x);
-        return named != null ? named : view.mounts().stream().map(Mount::name).sorted(TextOrder::compare).toList();
-    }
-
-    private static <T> T requireMissingMount(NamespaceException e, T result) {
-        if (e.reason() != Reason.MOUNT_NOT_FOUND) {
-            throw e;
-        }
-        return result;
+        List<Root> all = roots.apply(x);
+        return all != null && all.stream().map(Root::tree).allMatch(
+                tree -> text.startsWith(tree.base() + "/") && MountEntries.canReplaceWalk(tree.view(), tree.mount()));
     }
 
     @Override
     public Cursor open(Execution x) {
-        NamespaceView view = x.tables(asOf);
+        AccessPath.TOTALS.record(x);
         String text = (String) prefix.eval(null, x);
-        String path = text.substring(0, text.length() - 1);
-        return RowOperators
-                .unionAll(mounts(x, view).stream().<Operator>map(mount -> _ -> open(x, view, mount, path)).toList())
-                .open(x);
+        return RowOperators.unionAll(Objects.requireNonNull(roots.apply(x)).stream()
+                .<Operator>map(root -> _ -> countsBelow(x, root, text)).toList()).open(x);
     }
 
-    private Cursor open(Execution x, NamespaceView view, String mount, String path) {
-        try {
-            long directory = Namespace.ROOT_INODE;
-            if (!path.isEmpty()) {
-                FileRow found = FileReader.of(this, x, view, mount).lookUp(List.of(path), TYPE).getFirst();
-                if (found == null || !found.entry().attributes().isDirectory()) {
-                    return Cursor.empty();
-                }
-                directory = found.entry().inode();
+    private Cursor countsBelow(Execution x, Root root, String text) {
+        NamespaceView view = root.tree.view();
+        String mount = root.tree.mount();
+        long directory = root.inode;
+        // Like a walk, this follows no symlinks.
+        for (int start = root.tree.base().length() + 1; start < text.length();) {
+            int slash = text.indexOf('/', start);
+            FileName name = KeyRanges.nameShownAs(text.substring(start, slash));
+            Entry found = name == null
+                    ? null
+                    : view.batchLookup(mount, List.of(new EntryKey(directory, name))).getFirst();
+            if (found == null || !found.attributes().isDirectory()) {
+                return Cursor.empty();
             }
-            return FunctionScans.counts(x, mount, CountSource.ofSubtree(x, view, mount, directory, bytes));
-        } catch (NamespaceException e) {
-            return requireMissingMount(e, Cursor.empty());
+            x.tick();
+            directory = found.inode();
+            start = slash + 1;
         }
+        return new SourceCursor(x, mount, CountSource.ofSubtree(x, view, mount, directory, bytes), CountSource.COLUMNS,
+                null);
     }
 }

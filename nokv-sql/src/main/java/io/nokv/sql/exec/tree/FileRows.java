@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Combinators for streams of {@link FileRow}s. */
-final class FileRows {
+public final class FileRows {
     private FileRows() {}
 
     /** Returns the elements that are not null. */
@@ -29,7 +29,7 @@ final class FileRows {
     }
 
     /** Returns the rows of all parts. Each part is opened when its turn comes. */
-    static <T> Rows<FileRow> concat(Iterator<T> parts, Function<T, Rows<FileRow>> open) {
+    public static <T> Rows<FileRow> concat(Iterator<T> parts, Function<T, Rows<FileRow>> open) {
         return new Rows<>() {
             private Rows<FileRow> current = of(List.of());
 

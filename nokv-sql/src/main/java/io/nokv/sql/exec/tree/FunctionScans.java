@@ -1,9 +1,6 @@
 package io.nokv.sql.exec.tree;
 
-import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.Grant;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
@@ -12,10 +9,10 @@ import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Topology;
-import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
@@ -24,15 +21,11 @@ import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
-import io.nokv.sql.exec.bounds.PathRange;
-import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockReader;
-import io.nokv.sql.exec.column.PathStart;
-import io.nokv.sql.exec.scan.CountSource;
 import io.nokv.sql.exec.scan.EntrySource;
-import io.nokv.sql.exec.scan.MountEntries;
 import io.nokv.sql.exec.scan.RowReader;
 import io.nokv.sql.exec.scan.Source;
+import io.nokv.sql.exec.scan.SourceCursor;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Values;
 import java.math.BigDecimal;
@@ -50,42 +43,13 @@ public final class FunctionScans {
      * @param constant whether no argument sees an outer row
      * @param columns of the rows
      * @param names bounds of the names that READDIRPLUS reads, as a third part of key bounds; else {@link KeyBounds#ALL}
-     * @param depthLimit for SUBTREE: an upper bound of depth from a condition, or null
      * @param residual over the rows; null: none
-     * @param filter for SUBTREE: the same conditions over entries; else {@link EntryFilter#UNKNOWN}
      */
     public record Call(TableFunction function, List<Expr> arguments, boolean constant, int[] columns, KeyBounds names,
-            Expr depthLimit, Expr residual, EntryFilter filter) {}
+            Expr residual) {}
 
+    /** Returns the operator of any function but SUBTREE, which has {@link SubtreeScan}. */
     public static Operator of(Call call) {
-        if (call.filter.complete() == null || call.depthLimit != null) {
-            return inOrder(call);
-        }
-        BlockReader reader = new BlockReader(call.function.columns(), call.columns);
-        Operator walk = inOrder(call);
-        boolean hasPaths = !reader.names().stream().allMatch(BlockConditions::isOfEntry);
-        return new WalkOrScan(walk, x -> wholeMount(x, call),
-                new MountEntries.Plan(reader, call.filter.complete(), (x, tree, block, i) -> {
-                    String directory = hasPaths
-                            ? FileReader.of(walk, x, tree.view(), tree.mount()).pathOf(block.number(Field.PARENT, i))
-                            : null;
-                    return directory == null
-                            ? reader.read(tree.mount(), block, i)
-                            : reader.read(tree.mount(), block, i, new PathStart(tree.base() + directory + "/"),
-                                    FileRow.depth(directory) + 1);
-                }), reader.names());
-    }
-
-    /** Returns the mount that a SUBTREE covers completely, or null. */
-    private static MountEntries.Tree wholeMount(Execution x, Call call) {
-        Subtree tree = Subtree.of(x, values(call.arguments, x));
-        return tree.root == Namespace.ROOT_INODE && tree.depth == 0
-                && MountEntries.canReplaceWalk(tree.view, tree.path.mount())
-                        ? new MountEntries.Tree(tree.view, tree.path.mount(), tree.path.base())
-                        : null;
-    }
-
-    private static Operator inOrder(Call call) {
         TableColumn.Reader[] readers = RowReader.readers(call.function.columns(), call.columns);
         return new Operator() {
             @Override
@@ -93,7 +57,7 @@ public final class FunctionScans {
                 Object[] a = values(call.arguments, x);
                 Located located = switch (call.function) {
                     case READDIRPLUS -> readDirPlus(x, call, a);
-                    case SUBTREE -> subtree(x, call, a);
+                    case SUBTREE -> throw new AssertionError(call.function);
                     case DU -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(), DuScan.open(x, a));
                     case SNAPSHOT_DIFF -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             DiffScan.open(x, a));
@@ -113,7 +77,7 @@ public final class FunctionScans {
                     case ROOT_EVENTS -> new Located("", Source.of(x.topology().events()));
                     case TRANSACTION_LOCKS -> new Located("", Source.of(x.topology().locks()));
                 };
-                return new Scan(x, located, readers, call.residual);
+                return new SourceCursor(x, located.mount, located.source, readers, call.residual);
             }
         };
     }
@@ -153,6 +117,8 @@ public final class FunctionScans {
             }
             requireDirectory(view, mount, parent);
         }
+        AccessPath access = call.names.isPoints(3) ? AccessPath.LOOKUP : AccessPath.SCAN;
+        access.record(x);
         return new Located(mount, new EntrySource(view, mount, List.of(new KeyRanges.Longs(parent, parent)),
                 KeyRanges.names(call.names, 2, null, x), EntryEdge.Window.ALL, KeyRanges.Names.ALL,
                 new BlockReader(call.function.columns(), call.columns), List.of()));
@@ -164,69 +130,12 @@ public final class FunctionScans {
         }
     }
 
-    /**
-     * A subtree to read.
-     *
-     * @param depth 0: no limit
-     */
-    private record Subtree(NamespaceView view, NamespacePath path, long root, int depth) {
-        /** @param a path, max_depth, snapshot */
-        static Subtree of(Execution x, Object[] a) {
-            NamespaceView view = x.viewOf(a[2]);
-            NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-            Entry root = SelectedPaths.of(x).directory(path, view);
-            long depth = a[1] == null ? 0 : number(a[1], "max_depth");
-            if (depth < 0) {
-                throw SqlState.INVALID_PARAMETER.failure("max_depth must not be negative: " + depth);
-            }
-            return new Subtree(view, path, root.inode(), (int) Math.min(depth, Integer.MAX_VALUE));
-        }
-    }
-
-    /**
-     * Rows (mount, parent, entries, bytes) for the directories of a SUBTREE.
-     *
-     * @param arguments of SUBTREE
-     * @param bytes whether anybody looks at them
-     * @param byDirectory whether each row must cover only its own directory
-     */
-    public static Operator countsOfSubtree(List<Expr> arguments, boolean bytes, boolean byDirectory) {
-        return x -> {
-            Subtree tree = Subtree.of(x, values(arguments, x));
-            String mount = tree.path.mount();
-            return counts(x, mount, tree.depth == 0 && !byDirectory
-                    ? CountSource.ofSubtree(x, tree.view, mount, tree.root, bytes).merged()
-                    : new CountSource(x, tree.view, mount,
-                            List.of(tree.view.countBelow(mount, tree.root, tree.depth)).iterator(), bytes));
-        };
-    }
-
-    static Cursor counts(Execution x, String mount, Source source) {
-        return new Scan(x, new Located(mount, source), CountSource.COLUMNS, null);
-    }
-
-    private static Object[] values(List<Expr> arguments, Execution x) {
+    static Object[] values(List<Expr> arguments, Execution x) {
         Object[] values = new Object[arguments.size()];
         for (int i = 0; i < values.length; i++) {
             values[i] = arguments.get(i).eval(null, x);
         }
         return values;
-    }
-
-    private static Located subtree(Execution x, Call call, Object[] a) {
-        Subtree tree = Subtree.of(x, a);
-        int depth = tree.depth;
-        Object limit = call.depthLimit == null ? null : call.depthLimit.eval(null, x);
-        if (limit instanceof Number n) {
-            if (n.longValue() < 1) {
-                return new Located(tree.path.mount(), Source.of(List.of()));
-            }
-            int most = (int) Math.min(n.longValue(), Integer.MAX_VALUE);
-            depth = depth == 0 ? most : Math.min(depth, most);
-        }
-        return new Located(tree.path.mount(), new SubtreeSource(tree.view, tree.path.mount(), tree.root,
-                tree.path.base(), depth, PathRange.ALL, null, new BlockReader(call.function.columns(), call.columns),
-                BlockConditions.bind(call.filter.cheap(), x, tree.path.mount()), x::tick));
     }
 
     /** (first, last, step); NULL gives nothing, as in PostgreSQL. */
@@ -350,35 +259,5 @@ public final class FunctionScans {
         NamespaceView view = x.viewOf(a[2]);
         return x.namespace().cloneSubtree(path.mount(), path.directory(view).inode(), view.version(),
                 to.parent().directory(x.view()).inode(), to.name(), _ -> x.tick());
-    }
-
-    private static final class Scan implements Cursor {
-        private final Execution x;
-        private final Located located;
-        private final TableColumn.Reader[] readers;
-        private final Expr residual;
-
-        Scan(Execution x, Located located, TableColumn.Reader[] readers, Expr residual) {
-            this.x = x;
-            this.located = located;
-            this.readers = readers;
-            this.residual = residual;
-        }
-
-        @Override
-        public Object[] next() {
-            while (true) {
-                x.tick();
-                Object[] row = located.source.row(readers, located.mount);
-                if (row == null || residual == null || residual.holds(row, x)) {
-                    return row;
-                }
-            }
-        }
-
-        @Override
-        public void close() {
-            located.source.close();
-        }
     }
 }

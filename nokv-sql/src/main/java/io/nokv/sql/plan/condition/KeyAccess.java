@@ -7,16 +7,20 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * How a table will be read.
+ * The part of a table's key that a query reads.
  *
  * @param way by which columns
- * @param parts how many leading ones of them are bounded
- * @param points how many of them are points
+ * @param points how many of the bounded columns are points
  * @param single key columns that have exactly one value
+ * @param used the conditions from which the bounds were taken
  * @param residual conditions that the bounds do not decide
  * @param rows estimate of what the bounds let through
  * @param text the bounds, for EXPLAIN
  */
-public record KeyAccess(TableScan.Way way, KeyBounds bounds, int parts, int points, ImmutableBitSet single,
-        List<RexNode> residual, double rows,
-        String text) {}
+public record KeyAccess(TableScan.Way way, KeyBounds bounds, int points, ImmutableBitSet single, List<RexNode> used,
+        TableConditions residual, double rows, String text) {
+    /** Returns how many leading columns are bounded. */
+    public int parts() {
+        return bounds.parts().size();
+    }
+}

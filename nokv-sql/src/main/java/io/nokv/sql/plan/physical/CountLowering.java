@@ -3,28 +3,32 @@ package io.nokv.sql.plan.physical;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.aggregate.Accumulators;
 import io.nokv.sql.exec.aggregate.Aggregate;
 import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.exec.scan.TableScan;
 import io.nokv.sql.exec.tree.FileCounts;
-import io.nokv.sql.exec.tree.FunctionScans;
+import io.nokv.sql.exec.tree.SubtreeScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.plan.condition.KeyAccess;
-import io.nokv.sql.plan.condition.PathPrefix;
+import io.nokv.sql.plan.condition.KeyAccessBuilder;
+import io.nokv.sql.plan.condition.TableConditions;
+import io.nokv.sql.plan.condition.WalkAccess;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LeafQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import org.apache.calcite.rel.core.Aggregate.Group;
 import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -50,15 +54,23 @@ final class CountLowering {
         this.query = query;
     }
 
-    /** Null when the entries must be read. */
-    static PlanNode lower(LogicalAggregate aggregate, RelDataTypeFactory types, LeafLowering leaves) {
-        LeafQuery query = LeafQuery.of(aggregate.getInput());
+    /**
+     * Returns null if the entries must be read.
+     *
+     * @param fromRows makes the plan that reads them
+     */
+    static PlanNode lower(LogicalAggregate aggregate, RelDataTypeFactory types, LeafLowering leaves,
+            Supplier<PlanNode> fromRows) {
+        LeafQuery query = leaves.queryOf(aggregate.getInput());
         return query == null || aggregate.getGroupType() != Group.SIMPLE
                 ? null
-                : new CountLowering(types, leaves, query).lower(aggregate);
+                : new CountLowering(types, leaves, query).lower(aggregate, fromRows);
     }
 
-    private PlanNode lower(LogicalAggregate aggregate) {
+    /** @param below decides whether an execution can use the counts; null if all can */
+    private record Counts(PlanNode node, FileCounts below) {}
+
+    private PlanNode lower(LogicalAggregate aggregate, Supplier<PlanNode> fromRows) {
         int[] group = aggregate.getGroupSet().toList().stream().mapToInt(field -> COLUMNS.indexOf(column(field)))
                 .toArray();
         List<Aggregate.Call> calls = new ArrayList<>();
@@ -74,43 +86,41 @@ final class CountLowering {
         boolean byDirectory = Arrays.stream(group).anyMatch(field -> field == PARENT);
         boolean[] all = new boolean[group.length];
         Arrays.fill(all, true);
-        UnaryOperator<PlanNode> sum = counts -> counts == null
-                ? null
-                : AggregateLowering.node(counts, group, List.of(all), calls, shown, aggregate.getRowType());
-        return switch (query.leaf()) {
+        Counts counts = switch (query.leaf()) {
             case LeafQuery.TableLeaf leaf when leaf.table() == NamespaceTable.FILES ->
-                byDirectory ? null : files(aggregate, leaf, bytes, sum);
-            case LeafQuery.TableLeaf leaf -> sum.apply(table(leaf, bytes, byDirectory));
-            case LeafQuery.FunctionLeaf leaf -> sum.apply(function(leaf, bytes, byDirectory));
+                byDirectory ? null : files(leaf, bytes);
+            case LeafQuery.TableLeaf leaf -> table(leaf, bytes, byDirectory);
+            case LeafQuery.FunctionLeaf leaf -> function(leaf, bytes, byDirectory);
         };
-    }
-
-    /** The rights of the user and the value of a pattern are known only at execution, so the plan keeps the walk as an alternative. */
-    private PlanNode files(LogicalAggregate aggregate, LeafQuery.TableLeaf leaf, boolean bytes,
-            UnaryOperator<PlanNode> sum) {
-        ExprText text = ExprText.of(leaf.rowType().getFieldNames());
-        KeyAccess access = leaves.access(leaf.table(), query.conditions(), 0, text);
-        Expr prefix = access.parts() > 1 ? null : PathPrefix.of(access.residual());
-        if (prefix == null) {
+        if (counts == null) {
             return null;
         }
-        FileCounts counts = new FileCounts(access.bounds(), prefix, bytes, asOf(leaf));
-        PlanNode counted = sum.apply(counts(detail(leaf, access)
-                + (access.residual().isEmpty() ? "" : " below[" + text.all(access.residual(), " and ") + "]")
-                + " or by a walk", access.rows(), new RowOrdering(List.of(0), access.single()), counts));
-        Operator bySums = counted.operator();
-        Operator byWalk = AggregateLowering
-                .lower(aggregate, leaves.lower(query.needing(AggregateLowering.needed(aggregate)))).operator();
-        return new PlanNode(counted.name(), counted.detail(), counted.inputs(), counted.type(), counted.rows(),
-                RowOrdering.NONE, x -> (counts.applies(x) ? bySums : byWalk).open(x));
+        PlanNode counted = AggregateLowering.node(counts.node, group, List.of(all), calls, shown,
+                aggregate.getRowType());
+        PlanNode read = fromRows.get();
+        return PlanNode.choice(new Candidate.Totals(counts.below), counted, read, counted.rows(),
+                counted.ordering().equals(read.ordering()) ? counted.ordering() : RowOrdering.NONE);
     }
 
-    private static Expr asOf(LeafQuery.TableLeaf leaf) {
-        return leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf());
+    private Counts files(LeafQuery.TableLeaf leaf, boolean bytes) {
+        KeyAccess access = KeyAccessBuilder.byKey(leaf.table(), leaves.conditionsOf(query), LeafLowering.text(query));
+        Expr prefix = access.residual().all().isEmpty() ? (_, _) -> "/" : WalkAccess.directoryPrefix(access.residual());
+        if (access.parts() > 1 || prefix == null) {
+            return null;
+        }
+        FileCounts counts = FileCounts.of(access.bounds(), prefix, bytes, LeafLowering.asOf(query));
+        return new Counts(counts(detail(leaf, access) + below(access.residual()), access.rows(),
+                new RowOrdering(List.of(0), access.single()), counts), counts);
+    }
+
+    private String below(TableConditions conditions) {
+        return conditions.all().isEmpty()
+                ? ""
+                : " below[" + LeafLowering.text(query).all(conditions.all(), " and ") + "]";
     }
 
     private static String detail(LeafQuery.TableLeaf leaf, KeyAccess access) {
-        return leaf.table().tableName() + (access.text().isEmpty() ? "" : " key[" + access.text() + "]")
+        return leaf.table().tableName() + LeafLowering.shown(access)
                 + (leaf.asOf() == null ? "" : " as of " + ExprText.of(List.of()).of(leaf.asOf()));
     }
 
@@ -139,26 +149,38 @@ final class CountLowering {
                 : null;
     }
 
-    private PlanNode table(LeafQuery.TableLeaf leaf, boolean bytes, boolean byDirectory) {
+    private Counts table(LeafQuery.TableLeaf leaf, boolean bytes, boolean byDirectory) {
         if (!leaf.table().hasEntries()) {
             return null;
         }
-        KeyAccess access = leaves.access(leaf.table(), query.conditions(), 0,
-                ExprText.of(leaf.rowType().getFieldNames()));
-        if (!access.residual().isEmpty() || access.parts() > PARENT + 1) {
+        KeyAccess access = KeyAccessBuilder.byKey(leaf.table(), leaves.conditionsOf(query), LeafLowering.text(query));
+        if (!access.residual().all().isEmpty() || access.parts() > PARENT + 1) {
             return null;
         }
-        return counts(detail(leaf, access), access.rows(), new RowOrdering(List.of(0, PARENT), access.single()),
-                TableScan.ofCounts(access.bounds(), bytes, byDirectory, asOf(leaf)));
+        return new Counts(
+                counts(detail(leaf, access), access.rows(), new RowOrdering(List.of(0, PARENT), access.single()),
+                        TableScan.ofCounts(access.bounds(), bytes, byDirectory, LeafLowering.asOf(query))),
+                null);
     }
 
-    private PlanNode function(LeafQuery.FunctionLeaf leaf, boolean bytes, boolean byDirectory) {
-        return leaf.function() != TableFunction.SUBTREE || !query.conditions().isEmpty()
-                ? null
-                : counts("SUBTREE(" + LeafLowering.shownArguments(leaf) + ")", 100_000,
-                        new RowOrdering(List.of(), ImmutableBitSet.of(0)),
-                        FunctionScans.countsOfSubtree(ExprCompiler.plain().compileAll(leaf.arguments()), bytes,
-                                byDirectory));
+    private Counts function(LeafQuery.FunctionLeaf leaf, boolean bytes, boolean byDirectory) {
+        if (leaf.function() != TableFunction.SUBTREE) {
+            return null;
+        }
+        TableConditions conditions = leaves.conditionsOf(query);
+        List<Expr> arguments = ExprCompiler.plain().compileAll(leaf.arguments());
+        FileCounts below = null;
+        if (!conditions.all().isEmpty()) {
+            Expr prefix = WalkAccess.directoryPrefix(conditions);
+            // The choice evaluates the arguments once more.
+            if (prefix == null || byDirectory || !leaf.arguments().stream().allMatch(RexUtil::isDeterministic)) {
+                return null;
+            }
+            below = SubtreeScan.countsBelow(arguments, prefix, bytes);
+        }
+        return new Counts(counts(LeafLowering.shown(leaf) + below(conditions), 100_000,
+                new RowOrdering(List.of(), ImmutableBitSet.of(0)),
+                below == null ? SubtreeScan.counts(arguments, bytes, byDirectory) : below), below);
     }
 
     private PlanNode counts(String detail, double entries, RowOrdering ordering, Operator operator) {

@@ -5,20 +5,22 @@ import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.bounds.KeyBounds;
-import io.nokv.sql.exec.index.IndexChoice;
+import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.index.IndexSelector;
 import io.nokv.sql.exec.index.IndexSelector.Demand;
 import io.nokv.sql.exec.index.IndexTerms;
 import io.nokv.sql.exec.index.IndexedRows;
 import io.nokv.sql.exec.scan.TableScan;
-import io.nokv.sql.exec.tree.FileScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
-import io.nokv.sql.plan.condition.IndexConditions;
+import io.nokv.sql.plan.condition.IndexTermsBuilder;
 import io.nokv.sql.plan.condition.KeyAccess;
-import io.nokv.sql.plan.condition.PathConditions;
+import io.nokv.sql.plan.condition.KeyAccessBuilder;
+import io.nokv.sql.plan.condition.TableConditions;
+import io.nokv.sql.plan.condition.WalkAccess;
 import io.nokv.sql.plan.rel.ComputedCount;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LeafQuery;
@@ -79,7 +81,7 @@ final class IndexLowering {
             case LogicalAggregate aggregate -> demandOf(aggregate, leaf);
             default -> new Demand(List.of(), count(expected, null), false);
         };
-        IndexTerms terms = IndexConditions.find(leaf.table(), leaf.source.rowType(), leaf.conditions);
+        IndexTerms terms = IndexTermsBuilder.of(leaf.conditions);
         scanned.add(input);
         PlanNode otherwise = withoutIndex.get();
         scanned.remove(input);
@@ -100,28 +102,28 @@ final class IndexLowering {
             case LogicalAggregate aggregate -> AggregateLowering.lower(aggregate, rows);
             default -> rows;
         };
-        return PlanNode.choice(byIndex, otherwise, otherwise,
-                new IndexChoice(selector, byIndex.operator(), otherwise.operator()));
+        return PlanNode.choice(new Candidate.ProbedIndex(selector), byIndex, otherwise, otherwise.rows(),
+                otherwise.ordering());
     }
 
     /** Returns null unless the node reads a table of entries whose key limits nothing but the mount. */
     private @Nullable Leaf leafOf(RelNode rel) {
-        LeafQuery query = LeafQuery.of(rel);
+        LeafQuery query = lowering.leaves().queryOf(rel);
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf source)
                 || !(source.table().hasEntries() || source.table() == NamespaceTable.FILES)
-                || OuterValue.isIn(query.conditions().toArray(RexNode[]::new))
-                || (source.asOf() != null && OuterValue.isIn(source.asOf()))) {
+                || LeafLowering.isCorrelated(query)) {
             return null;
         }
-        KeyAccess access = lowering.leaves().anyAccess(source.table(), query.conditions(), 0,
-                ExprText.of(source.rowType().getFieldNames()));
+        KeyAccess access = KeyAccessBuilder.byKeyOrInode(source.table(), lowering.leaves().conditionsOf(query),
+                LeafLowering.text(query));
         if (access.way() != TableScan.Way.KEY || access.parts() != 1 || access.points() != 1) {
             return null;
         }
-        PathConditions walk = new PathConditions(
-                source.table() == NamespaceTable.FILES ? access.residual() : List.of(), 0);
+        WalkAccess walk = source.table() == NamespaceTable.FILES
+                ? WalkAccess.of(access.residual(), true)
+                : new WalkAccess(WalkBounds.NONE, List.of());
         // A scan evaluates no condition outside its bounds. Neither must the index, because a condition can fail.
-        List<RexNode> conditions = Stream.concat(walk.used().stream(), access.residual().stream()).distinct().toList();
+        TableConditions conditions = access.residual().startingWith(walk.used());
         return walk.bounds().parent() != null
                 ? null
                 : new Leaf(query, source, access.bounds(), access.single(), walk.bounds(), conditions);
@@ -186,14 +188,14 @@ final class IndexLowering {
      * @param conditions all but those on the mount
      */
     private record Leaf(LeafQuery query, LeafQuery.TableLeaf source, KeyBounds mount, ImmutableBitSet constants,
-            FileScan.Bounds walk, List<RexNode> conditions) {
+            WalkBounds walk, TableConditions conditions) {
         NamespaceTable table() {
             return source.table();
         }
 
         IndexSelector.Table describe(boolean ordered) {
             return new IndexSelector.Table(mount,
-                    source.asOf() == null ? null : ExprCompiler.plain().compile(source.asOf()), walk,
+                    LeafLowering.asOf(query), walk,
                     ordered && table() == NamespaceTable.FILES);
         }
 
@@ -215,7 +217,7 @@ final class IndexLowering {
             int origin = origins()[field];
             IndexedColumn column = origin < 0 ? null : IndexDefinition.indexedBy(table().columns().get(origin).name());
             // The conditions are evaluated while the first rows are sought, and again on the result.
-            return column == null || !conditions.stream().allMatch(RexUtil::isDeterministic)
+            return column == null || !conditions.all().stream().allMatch(RexUtil::isDeterministic)
                     ? null
                     : new IndexTerms.Order(column, origin, descending, nullsFirst);
         }
@@ -228,16 +230,17 @@ final class IndexLowering {
         }
 
         IndexedRows rows(ImmutableBitSet columns) {
-            return new IndexedRows(table(), columns.union(RelOptUtil.InputFinder.bits(conditions, null)).toArray(),
+            return new IndexedRows(table(),
+                    columns.union(RelOptUtil.InputFinder.bits(conditions.all(), null)).toArray(),
                     filter(false), filter(true));
         }
 
         private @Nullable Expr filter(boolean onXattrs) {
             int xattrs = table().column("xattrs");
-            List<RexNode> some = conditions.stream()
+            List<RexNode> some = conditions.all().stream()
                     .filter(each -> onXattrs == (xattrs >= 0 && RelOptUtil.InputFinder.bits(each).get(xattrs)))
                     .toList();
-            return some.isEmpty() ? null : LeafLowering.conjunction(some, ExprCompiler.plain());
+            return some.isEmpty() ? null : LeafShape.conjunction(some, ExprCompiler.plain());
         }
 
         PlanNode plan(IndexSelector selector, ImmutableBitSet read, boolean ordered) {
@@ -245,7 +248,7 @@ final class IndexLowering {
             ExprText text = ExprText.of(names);
             String detail = table().tableName() + " columns("
                     + String.join(", ", read.asList().stream().map(names::get).toList()) + ")"
-                    + (conditions.isEmpty() ? "" : " filter(" + text.all(conditions, " and ") + ")")
+                    + (conditions.all().isEmpty() ? "" : " filter(" + text.all(conditions.all(), " and ") + ")")
                     + (source.asOf() == null ? "" : " as of " + text.of(source.asOf()));
             RowOrdering ordering = ordered ? ordering() : RowOrdering.NONE;
             if (query.projects() == null) {

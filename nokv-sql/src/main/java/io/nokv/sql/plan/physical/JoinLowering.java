@@ -8,12 +8,13 @@ import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.exec.join.LookupJoin;
 import io.nokv.sql.exec.join.NestedJoin;
 import io.nokv.sql.exec.scan.TableScan;
-import io.nokv.sql.exec.tree.FileScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.plan.condition.KeyAccess;
-import io.nokv.sql.plan.condition.PathConditions;
+import io.nokv.sql.plan.condition.KeyAccessBuilder;
+import io.nokv.sql.plan.condition.TableConditions;
+import io.nokv.sql.plan.condition.WalkAccess;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.spill.ExternalJoin;
@@ -100,7 +101,7 @@ final class JoinLowering {
                 return null;
             }
         }
-        LeafQuery query = LeafQuery.of(left);
+        LeafQuery query = lowering.leaves().queryOf(left);
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf) || leftKeys.isEmpty()) {
             return null;
         }
@@ -239,7 +240,7 @@ final class JoinLowering {
             List<RexNode> conditions) {
         HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
         LeafQuery query = kind == JoinKind.FULL || lowering.isPlain()
-                || !conditions.stream().allMatch(RexUtil::isDeterministic) ? null : LeafQuery.of(right);
+                || !conditions.stream().allMatch(RexUtil::isDeterministic) ? null : lowering.leaves().queryOf(right);
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf)) {
             return hash(left, alone, kind, keys, null);
         }
@@ -255,7 +256,7 @@ final class JoinLowering {
     private HashLookup byHashKeys(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, HashKeys keys) {
         KeyAccess access = access(left, query, leaf, keys.ofColumns());
         if (access == null
-                || !RelOptUtil.InputFinder.bits(access.residual(), null).get(0, left.fields()).isEmpty()) {
+                || !RelOptUtil.InputFinder.bits(access.residual().all(), null).get(0, left.fields()).isEmpty()) {
             return null;
         }
         int slot = lowering.newJoinSlot();
@@ -280,9 +281,10 @@ final class JoinLowering {
         for (RexNode condition : conditions) {
             all.add(intoLeaf(condition, width, query));
         }
-        KeyAccess access = lowering.leaves().anyAccess(leaf.table(), all, width, text(left, leaf));
-        KeyAccess own = lowering.leaves().anyAccess(leaf.table(), query.conditions(), 0,
-                ExprText.of(leaf.rowType().getFieldNames()));
+        KeyAccess access = KeyAccessBuilder.byKeyOrInode(leaf.table(),
+                TableConditions.analyze(leaf.rowType(), all, width), text(left, leaf));
+        KeyAccess own = KeyAccessBuilder.byKeyOrInode(leaf.table(), lowering.leaves().conditionsOf(query),
+                LeafLowering.text(query));
         return access.points() <= own.points() ? null : access;
     }
 
@@ -309,14 +311,12 @@ final class JoinLowering {
     private Choice byWalk(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind,
             List<RexNode> conditions) {
         int width = left.fields();
-        List<RexNode> narrow = conditions.stream()
-                .filter(each -> !each.isA(SqlKind.ORDER_COMPARISON)
-                        && RelOptUtil.InputFinder.bits(each).nextSetBit(0) < width)
+        List<RexNode> ofLeft = conditions.stream()
+                .filter(each -> RelOptUtil.InputFinder.bits(each).nextSetBit(0) < width)
                 .map(each -> intoLeaf(each, width, query)).toList();
-        FileScan.Bounds bounds = new PathConditions(narrow, width).bounds();
-        return bounds.ranges() == null && bounds.glob() == null && bounds.parent() == null
-                ? null
-                : new Choice(byPrefix(left, query, leaf, kind, conditions), left.rows() * PREFIX_COST);
+        return WalkAccess.of(TableConditions.analyze(leaf.rowType(), ofLeft, width), true).isNarrow()
+                ? new Choice(byPrefix(left, query, leaf, kind, conditions), left.rows() * PREFIX_COST)
+                : null;
     }
 
     private PlanNode byKey(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind, KeyAccess access,
@@ -325,20 +325,24 @@ final class JoinLowering {
         List<RexNode> shown = kind.showsRight() ? projectsOf(query) : List.of();
         List<RexNode> looksAt = new ArrayList<>();
         shown.forEach(node -> looksAt.add(shift(node, i -> i + width)));
-        looksAt.addAll(access.residual());
+        looksAt.addAll(access.residual().all());
         int[] columns = RelOptUtil.InputFinder.bits(looksAt, null).except(ImmutableBitSet.range(width)).shift(-width)
                 .toArray();
         ExprCompiler compiler = new ExprCompiler(
                 i -> i < width ? i : width + java.util.Arrays.binarySearch(columns, i - width));
-        Expr residual = access.residual().isEmpty() ? null : LeafLowering.conjunction(access.residual(), compiler);
+        Expr residual = access.residual().all().isEmpty()
+                ? null
+                : LeafShape.conjunction(access.residual().all(), compiler);
         Expr asOf = leaf.asOf() == null ? null : compiler.compile(leaf.asOf());
         LookupJoin join = new LookupJoin(left.operator(), leaf.table(), access.bounds(), columns, kind, residual, asOf);
         String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + " " + leaf.table().tableName() + " key["
                 + access.text() + "] columns("
                 + String.join(", ", IntStream.of(columns).mapToObj(i -> leaf.rowType().getFieldNames().get(i)).toList())
                 + ")"
-                + (access.residual().isEmpty() ? "" : " filter(" + text.all(access.residual(), " and ") + ")");
-        RelDataType fetched = concat(left.type(), lowering.leaves().shape(leaf.rowType(), columns), kind);
+                + (access.residual().all().isEmpty()
+                        ? ""
+                        : " filter(" + text.all(access.residual().all(), " and ") + ")");
+        RelDataType fetched = concat(left.type(), LeafShape.rowType(lowering.types(), leaf.rowType(), columns), kind);
         PlanNode node = new PlanNode("LookupJoin", detail, List.of(left), fetched, left.rows(), left.ordering(), join);
         return kind.showsRight() ? projectRight(node, left, shown, query.type(), compiler, kind) : node;
     }
@@ -430,7 +434,7 @@ final class JoinLowering {
                 }
             }));
         }
-        return lowering.leaves().lower(new LeafQuery(leaf, own, query.projects(), query.needed(), query.type()));
+        return lowering.leaves().lowerInner(new LeafQuery(leaf, own, query.projects(), query.needed(), query.type()));
     }
 
     /** @param lookup null: none */
@@ -438,7 +442,7 @@ final class JoinLowering {
         List<String> names = new ArrayList<>(left.type().getFieldNames());
         names.addAll(right.type().getFieldNames());
         HashJoin.Keys compiled = keys.compiled();
-        Expr checked = keys.checked().isEmpty() ? null : LeafLowering.conjunction(keys.checked(), ExprCompiler.plain());
+        Expr checked = keys.checked().isEmpty() ? null : LeafShape.conjunction(keys.checked(), ExprCompiler.plain());
         Operator external = new ExternalJoin(left.operator(), right.operator(), compiled, left.fields(), right.fields(),
                 kind,
                 checked, kind != JoinKind.FULL && left.ordering().mustBeKept());

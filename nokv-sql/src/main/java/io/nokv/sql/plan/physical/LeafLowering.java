@@ -4,55 +4,49 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.bounds.KeyBounds;
-import io.nokv.sql.exec.column.BlockConditions;
-import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.index.IndexChoice;
+import io.nokv.sql.exec.index.AttributeIndexScan;
+import io.nokv.sql.exec.join.LookupJoin;
 import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.exec.scan.TableScan;
-import io.nokv.sql.exec.tree.EntryFilter;
-import io.nokv.sql.exec.tree.FileScan;
-import io.nokv.sql.exec.tree.FilesByXattr;
 import io.nokv.sql.exec.tree.FunctionScans;
-import io.nokv.sql.expr.Conditions;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
-import io.nokv.sql.expr.Values;
-import io.nokv.sql.plan.condition.BlockConditionFinder;
+import io.nokv.sql.plan.condition.Fact;
 import io.nokv.sql.plan.condition.KeyAccess;
-import io.nokv.sql.plan.condition.KeyAccessFinder;
-import io.nokv.sql.plan.condition.PathConditions;
+import io.nokv.sql.plan.condition.KeyAccessBuilder;
 import io.nokv.sql.plan.condition.Portability;
-import io.nokv.sql.plan.condition.RowKeys;
-import io.nokv.sql.plan.condition.XattrConditions;
-import io.nokv.sql.plan.physical.EntryFilters;
+import io.nokv.sql.plan.condition.TableConditions;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LeafQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.calcite.plan.RelOptUtil;
-import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
-import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.util.ImmutableBitSet;
-import org.apache.calcite.util.Sarg;
 
-/** Access to tables and table functions: bounds from conditions, only the columns that are needed, the rest as residual. */
-public final class LeafLowering {
+/**
+ * The plans of tables and table functions: bounds from conditions, only the columns that are needed, the rest as residual. Where a table can be read in
+ * several ways, it plans each, and {@link AccessChoice} selects one when the plan runs. One instance per statement.
+ */
+final class LeafLowering {
     private static final int PARENT = 1;
     /** The order of the extended attributes of one mount and name, with or without an index. */
     private static final RowOrdering BY_INODE = new RowOrdering(List.of(0, 1), ImmutableBitSet.of(0, 2));
 
     private final RelDataTypeFactory types;
     private final boolean plain;
+    /** The queries of nodes and the analyses of their conditions, which all plans of a node share. */
+    private final IdentityHashMap<RelNode, LeafQuery> queries = new IdentityHashMap<>();
+    private final IdentityHashMap<LeafQuery.Leaf, TableConditions> analyses = new IdentityHashMap<>();
 
     /** @param plain whether every condition is checked on the rows and none bounds what is read */
     LeafLowering(RelDataTypeFactory types, boolean plain) {
@@ -60,161 +54,122 @@ public final class LeafLowering {
         this.plain = plain;
     }
 
-    /** The bounds that the query's own conditions give, with {@code others} over the fields left of {@code offset}. */
-    KeyAccess access(NamespaceTable table, List<RexNode> conditions, int offset, ExprText text) {
-        KeyAccessFinder finder = new KeyAccessFinder(table, offset, ExprCompiler.plain(), text);
-        return plain ? finder.none(conditions) : finder.find(conditions);
+    /** Returns the node as a query of one table or table function, or null if it is anything else. */
+    LeafQuery queryOf(RelNode rel) {
+        return queries.computeIfAbsent(rel, LeafQuery::of);
     }
 
-    /** As {@link #access}, or by the inodes of entries when that reads less. */
-    KeyAccess anyAccess(NamespaceTable table, List<RexNode> conditions, int offset, ExprText text) {
-        KeyAccess byKey = access(table, conditions, offset, text);
-        KeyAccess byInode = plain || !(table.hasEntries() || table == NamespaceTable.FILES)
-                ? null
-                : new KeyAccessFinder(table, offset, ExprCompiler.plain(), text).findByInode(conditions);
-        return byInode != null && byInode.rows() < byKey.rows() ? byInode : byKey;
+    /** Returns the conditions of a query that {@link #queryOf} has returned. */
+    TableConditions conditionsOf(LeafQuery query) {
+        return analyses.computeIfAbsent(query.leaf(), _ -> analyze(query));
+    }
+
+    private TableConditions analyze(LeafQuery query) {
+        return plain
+                ? TableConditions.opaque(query.leaf().rowType(), query.conditions())
+                : TableConditions.analyze(query.leaf().rowType(), query.conditions(), 0);
     }
 
     PlanNode lower(LeafQuery query) {
-        return switch (query.leaf()) {
-            case LeafQuery.TableLeaf leaf -> table(query, leaf);
-            case LeafQuery.FunctionLeaf leaf -> function(query, leaf);
-        };
+        return lower(query, conditionsOf(query), false);
+    }
+
+    /** Lowers the inner side of a join, whose conditions include those of the join. */
+    PlanNode lowerInner(LeafQuery query) {
+        return lower(query, analyze(query), false);
     }
 
     /** Lowers the candidates of a claim without ORDER BY. An index of {@code files} then avoids the walk over the finished items. */
     PlanNode lowerInAnyOrder(LeafQuery query) {
-        if (plain || !(query.leaf() instanceof LeafQuery.TableLeaf leaf) || leaf.table() != NamespaceTable.FILES) {
-            return lower(query);
-        }
-        ExprText text = ExprText.of(leaf.rowType().getFieldNames());
-        KeyAccess access = anyAccess(leaf.table(), query.conditions(), 0, text);
-        return files(query, leaf, access, text, access.parts() > 1 ? List.of() : XattrConditions.in(access.residual()));
+        return lower(query, conditionsOf(query), true);
     }
 
-    private PlanNode table(LeafQuery query, LeafQuery.TableLeaf leaf) {
-        ExprText text = ExprText.of(leaf.rowType().getFieldNames());
-        KeyAccess access = anyAccess(leaf.table(), query.conditions(), 0, text);
-        if (leaf.table() == NamespaceTable.FILES) {
-            return files(query, leaf, access, text, List.of());
-        }
-        if (!plain && leaf.table().hasEntries() && access.way() == TableScan.Way.KEY) {
-            access = RowKeys.refine(access, query.conditions(),
-                    new KeyAccessFinder(leaf.table(), 0, ExprCompiler.plain(), text), text);
-        }
-        PlanNode node = table(query, leaf, access, text);
-        if (plain || leaf.table() != NamespaceTable.XATTRS || access.points() > 1) {
-            return node;
-        }
-        KeyAccess byValue = new KeyAccessFinder(leaf.table(), 0, ExprCompiler.plain(), text)
-                .findByValue(query.conditions());
-        return byValue == null ? node : choice(node, table(query, leaf, byValue, text), byValue.bounds(), leaf);
+    private PlanNode lower(LeafQuery query, TableConditions conditions, boolean inAnyOrder) {
+        return switch (query.leaf()) {
+            case LeafQuery.TableLeaf leaf -> table(query, leaf.table(), conditions, inAnyOrder);
+            case LeafQuery.FunctionLeaf leaf when leaf.function() == TableFunction.SUBTREE ->
+                new TreeLowering(query, conditions, types, plain).subtree(leaf);
+            case LeafQuery.FunctionLeaf leaf -> function(query, leaf, conditions);
+        };
     }
 
-    private PlanNode files(LeafQuery query, LeafQuery.TableLeaf leaf, KeyAccess access, ExprText text,
-            List<FilesByXattr> indexed) {
-        List<RexNode> residual = access.residual();
-        int[] columns = columns(query, residual);
-        ImmutableBitSet read = read(query, residual, columns);
-        int xattrs = leaf.table().column("xattrs");
-        Map<Boolean, List<RexNode>> late = residual.stream().collect(Collectors
-                .partitioningBy(each -> !read.get(xattrs) || RelOptUtil.InputFinder.bits(each).get(xattrs)));
-        PathConditions walk = new PathConditions(plain || access.parts() > 1 ? List.of() : residual, 0);
-        FileScan inOrder = new FileScan(access.way(), access.bounds(), walk.bounds(), indexed,
-                new FileScan.Output(masked(columns, read), residual(late.get(false), columns),
-                        residual(late.get(true), columns)),
-                leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf()));
-        Operator scan = plain ? inOrder : inOrder.filtered(EntryFilters.of(leaf.table().columns(), residual));
-        boolean bounded = !walk.used().isEmpty();
-        PlanNode node = new PlanNode(bounded ? "RangeScan" : accessName(leaf.table(), access),
-                detail(leaf.table().tableName() + (bounded ? " walk[" + text.all(walk.used(), " and ") + "]" : "")
-                        + (indexed.isEmpty() ? "" : " or by an index"), leaf,
-                        access, "", read.toArray(), text),
-                List.of(), shape(leaf.rowType(), columns),
-                Math.max(1, access.rows() / (bounded ? 64 : residual.isEmpty() ? 1 : 4)),
-                access.way() == TableScan.Way.KEY && indexed.isEmpty()
-                        ? new RowOrdering(List.of(0, 1), access.single()).project(columns)
-                        : RowOrdering.NONE,
-                scan);
-        return projected(node, query, columns, text);
-    }
-
-    /** Two plans for the same rows, the first of which is for mounts without the index. */
-    private static PlanNode choice(PlanNode otherwise, PlanNode byValue, KeyBounds bounds, LeafQuery.TableLeaf leaf) {
-        Expr asOf = leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf());
-        return PlanNode.choice(byValue, otherwise, byValue,
-                new IndexChoice(IndexChoice.ofAttributes(bounds, asOf), byValue.operator(), otherwise.operator()));
-    }
-
-    private PlanNode table(LeafQuery query, LeafQuery.TableLeaf leaf, KeyAccess access, ExprText text) {
-        NamespaceTable table = leaf.table();
-        int[] columns = columns(query, access.residual());
-        List<BlockConditions.Condition> early = new ArrayList<>();
-        List<RexNode> late = new ArrayList<>();
-        boolean scansEntries = !plain && table.hasEntries() && access.way() == TableScan.Way.KEY
-                && access.parts() <= PARENT + 1;
-        KeyAccess names = scansEntries ? directoryAccess(access.residual(), text) : null;
-        for (RexNode condition : access.residual()) {
-            BlockConditions.Condition found = scansEntries
-                    ? new BlockConditionFinder(leaf.rowType().getFieldNames()).find(condition)
-                    : null;
-            if (found == null) {
-                late.add(condition);
-            } else {
-                early.add(found);
+    private PlanNode table(LeafQuery query, NamespaceTable table, TableConditions conditions, boolean inAnyOrder) {
+        ExprText text = text(query);
+        KeyAccess access = KeyAccessBuilder.byKeyOrInode(table, conditions, text);
+        if (table.hasEntries() && access.way() == TableScan.Way.KEY) {
+            access = KeyAccessBuilder.withRowKeys(access, conditions, text);
+        }
+        if (table == NamespaceTable.XATTRS && access.points() <= 1) {
+            KeyAccess byValue = KeyAccessBuilder.byAttribute(conditions, text);
+            List<Fact.ValueTest> tests = conditions.facts(Fact.ValueTest.class);
+            if (byValue != null && (byValue.parts() > 2 || tests.stream().anyMatch(Fact.ValueTest::castsToNumber))) {
+                // Without the index, too, no condition may fail on the value of another attribute.
+                KeyAccess scan = KeyAccessBuilder.byKey(table, conditions.startingWith(byValue.used()), text);
+                return orAttributeIndex(query, read(query, table, scan, false), byValue);
             }
         }
+        PlanNode node = read(query, table, access, inAnyOrder);
+        // A scan for each outer row would take quadratic time, and one with a volatile key would return other rows.
+        if (!LookupJoin.supports(table) || !TableScan.isLookup(table, access.way(), access.bounds())
+                || isCorrelated(query) || !access.used().stream().allMatch(RexUtil::isDeterministic)) {
+            return node;
+        }
+        KeyAccess scan = KeyAccessBuilder.byKeyPrefix(table, conditions.startingWith(access.used()), text);
+        return PlanNode.choice(new Candidate.Lookup(), node, read(query, table, scan, false), node.rows(),
+                node.ordering());
+    }
+
+    private PlanNode read(LeafQuery query, NamespaceTable table, KeyAccess access, boolean inAnyOrder) {
+        if (table == NamespaceTable.FILES) {
+            return new TreeLowering(query, access.residual(), types, plain).files(access, inAnyOrder);
+        }
+        TableConditions residual = access.residual();
+        LeafShape shape = new LeafShape(query, residual.all(), types);
+        boolean scansEntries = table.hasEntries() && access.way() == TableScan.Way.KEY && access.parts() <= PARENT + 1;
+        KeyAccess names = scansEntries ? KeyAccessBuilder.byName(residual, text(query)) : null;
+        BlockLowering.Split split = scansEntries
+                ? BlockLowering.split(residual)
+                : new BlockLowering.Split(List.of(), residual);
+        List<RexNode> late = split.rest().all();
         int portable = Portability.prefix(late);
-        Expr residual = residual(late.subList(0, portable), columns);
-        Expr unportable = residual(late.subList(portable, late.size()), columns);
-        Expr asOf = leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf());
-        ImmutableBitSet read = read(query, access.residual(), columns);
-        int[] ofRows = masked(columns, read.intersect(query.projects() == null && query.needed() == null
-                ? read
-                : columnsOfRows(query, late)));
-        String detail = detail(table.tableName(), leaf, access, names == null ? "" : names.text(), read.toArray(),
-                text);
-        Operator scan = RegionScan.of(new TableScan(table, access.way(), access.bounds(),
-                names == null ? KeyBounds.ALL : names.bounds(), ofRows, early, residual, asOf),
-                detail + Arrays.toString(ofRows) + portable);
-        ImmutableBitSet constants = access.single();
+        Expr unportable = shape.compile(late.subList(portable, late.size()));
+        int[] fields = shape.fieldsFor(late);
+        String detail = table.tableName() + shown(access)
+                + (names == null || names.text().isEmpty() ? "" : " in each directory[" + names.text() + "]")
+                + shape.shown();
+        Operator scan = RegionScan.of(
+                new TableScan(table, access.way(), access.bounds(), names == null ? KeyBounds.ALL : names.bounds(),
+                        fields, split.early(), shape.compile(late.subList(0, portable)), asOf(query)),
+                detail + Arrays.toString(fields) + portable);
         RowOrdering ordering = access.way() == TableScan.Way.KEY
-                ? new RowOrdering(IntStream.range(0, table.keyColumns()).boxed().toList(), constants).project(columns)
-                : isOneIndexedValue(access) ? BY_INODE.project(columns) : RowOrdering.NONE;
-        double rows = Math.max(1, access.rows() * (access.residual().isEmpty() ? 1 : 0.25));
-        PlanNode node = new PlanNode(accessName(table, access), detail, List.of(), shape(leaf.rowType(), columns), rows,
-                ordering, unportable == null ? scan : RowOperators.filter(scan, unportable));
-        return projected(node, query, columns, text);
+                ? new RowOrdering(IntStream.range(0, table.keyColumns()).boxed().toList(), access.single())
+                : RowOrdering.NONE;
+        return shape.projected(shape.scan(accessName(table, access), detail, estimate(access), ordering,
+                unportable == null ? scan : RowOperators.filter(scan, unportable)));
     }
 
-    private static boolean isOneIndexedValue(KeyAccess access) {
-        return access.way() == TableScan.Way.VALUE && access.points() == access.parts()
-                && access.bounds().parts().stream().allMatch(part -> part.spans().size() == 1);
+    private PlanNode orAttributeIndex(LeafQuery query, PlanNode scan, KeyAccess access) {
+        TableConditions left = access.residual();
+        TableConditions conditions = left.startingWith(left.filter(access.used()::contains).all());
+        List<RexNode> residual = conditions.all();
+        LeafShape shape = new LeafShape(query, residual, types);
+        AttributeIndexScan index = new AttributeIndexScan(access.bounds(),
+                conditions.facts(Fact.ValueTest.class).stream().map(Fact.ValueTest::test).toList(), asOf(query));
+        PlanNode indexed = shape.projected(shape.scan(PlanNode.INDEX_SCAN, "xattrs" + shown(access) + shape.shown(),
+                estimate(access), access.single().cardinality() == 3 ? BY_INODE : RowOrdering.NONE,
+                index.attributes(shape.fields(), shape.compile(residual))));
+        return PlanNode.choice(new Candidate.StreamedIndex(index, query.leaf() instanceof LeafQuery.TableLeaf leaf
+                && leaf.asOf() != null && OuterValue.isIn(leaf.asOf())), indexed, scan, indexed.rows(),
+                indexed.ordering());
     }
 
-    private static String detail(String name, LeafQuery.TableLeaf leaf, KeyAccess access, String names, int[] columns,
-            ExprText text) {
-        StringBuilder out = new StringBuilder(name);
-        if (!access.text().isEmpty()) {
-            out.append(" key[").append(access.text()).append(']');
-        }
-        if (!names.isEmpty()) {
-            out.append(" in each directory[").append(names).append(']');
-        }
-        out.append(" columns(").append(String.join(", ",
-                IntStream.of(columns).mapToObj(i -> leaf.rowType().getFieldNames().get(i)).toList())).append(')');
-        if (!access.residual().isEmpty()) {
-            out.append(" filter(").append(text.all(access.residual(), " and ")).append(')');
-        }
-        if (leaf.asOf() != null) {
-            out.append(" as of ").append(text.of(leaf.asOf()));
-        }
-        return out.toString();
+    private static double estimate(KeyAccess access) {
+        return Math.max(1, access.rows() * (access.residual().all().isEmpty() ? 1 : 0.25));
     }
 
     static String accessName(NamespaceTable table, KeyAccess access) {
-        if (access.way() != TableScan.Way.KEY) {
-            return access.way() == TableScan.Way.INODE ? "InodeLookup" : "IndexScan";
+        if (access.way() == TableScan.Way.INODE) {
+            return "InodeLookup";
         }
         if (access.points() == table.keyColumns()) {
             return access.single().cardinality() == access.points() ? "Get" : "MultiGet";
@@ -228,41 +183,19 @@ public final class LeafLowering {
         return access.parts() > access.points() ? "RangeScan" : "PrefixScan";
     }
 
-    private PlanNode function(LeafQuery query, LeafQuery.FunctionLeaf leaf) {
+    private PlanNode function(LeafQuery query, LeafQuery.FunctionLeaf leaf, TableConditions conditions) {
         TableFunction function = leaf.function();
-        ExprText text = ExprText.of(leaf.rowType().getFieldNames());
-        List<RexNode> conditions = query.conditions();
-        KeyBounds names = KeyBounds.ALL;
-        String bounds = "";
-        if (function == TableFunction.READDIRPLUS && !plain) {
-            KeyAccess access = directoryAccess(conditions, text);
-            names = access.bounds();
-            conditions = access.residual();
-            bounds = access.text().isEmpty() ? "" : " key[" + access.text() + "]";
-        }
-        RexNode depth = function == TableFunction.SUBTREE && !plain ? depthLimit(conditions) : null;
-        int[] columns = columns(query, conditions);
-        ExprCompiler compiler = ExprCompiler.plain();
-        ImmutableBitSet read = read(query, conditions, columns);
-        FunctionScans.Call call = new FunctionScans.Call(function, compiler.compileAll(leaf.arguments()),
-                !OuterValue.isIn(leaf.arguments().toArray(RexNode[]::new)), masked(columns, read), names,
-                depth == null ? null : compiler.compile(depth),
-                residual(conditions, columns),
-                function == TableFunction.SUBTREE && !plain && Portability.arePortable(leaf.arguments())
-                        ? EntryFilters.of(function.columns(), conditions)
-                        : EntryFilter.UNKNOWN);
-        RowOrdering ordering = RowOrdering.NONE;
-        if (function == TableFunction.READDIRPLUS) {
-            ordering = new RowOrdering(List.of(0, 1, 2), ImmutableBitSet.of(0, 1)).project(columns);
-        }
-        String detail = function.name() + "(" + shownArguments(leaf) + ")" + bounds + " columns("
-                + String.join(", ",
-                        IntStream.of(read.toArray()).mapToObj(i -> leaf.rowType().getFieldNames().get(i)).toList())
-                + ")" + (depth == null ? "" : " depth <= " + text.of(depth))
-                + (conditions.isEmpty() ? "" : " filter(" + text.all(conditions, " and ") + ")");
+        KeyAccess names = function == TableFunction.READDIRPLUS
+                ? KeyAccessBuilder.byName(conditions, text(query))
+                : null;
+        List<RexNode> residual = (names == null ? conditions : names.residual()).all();
+        LeafShape shape = new LeafShape(query, residual, types);
+        FunctionScans.Call call = new FunctionScans.Call(function, ExprCompiler.plain().compileAll(leaf.arguments()),
+                !OuterValue.isIn(leaf.arguments().toArray(RexNode[]::new)), shape.fields(),
+                names == null ? KeyBounds.ALL : names.bounds(), shape.compile(residual));
         double rows = switch (function) {
             case READDIRPLUS -> 64;
-            case SUBTREE -> 100_000;
+            case SUBTREE -> throw new AssertionError(function);
             case DU, WATCH_SUBTREE -> 64;
             case SNAPSHOT_DIFF -> 1_000;
             case STORES, TRANSACTION_LOCKS -> 4;
@@ -270,18 +203,34 @@ public final class LeafLowering {
             case USERS, NODES, REGIONS, GENERATE_SERIES -> 16;
             case SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT, RESTORE_SUBTREE, CLONE_SUBTREE -> 1;
         };
-        PlanNode node = new PlanNode("Function", detail, List.of(), shape(leaf.rowType(), columns), rows, ordering,
-                FunctionScans.of(call));
-        return projected(node, query, columns, text);
+        return shape.projected(shape.scan("Function", shown(leaf) + (names == null ? "" : shown(names)) + shape.shown(),
+                rows, names == null ? RowOrdering.NONE : new RowOrdering(List.of(0, 1, 2), ImmutableBitSet.of(0, 1)),
+                FunctionScans.of(call)));
     }
 
-    /** Bounds of names: as if mount and parent were known points. */
-    private KeyAccess directoryAccess(List<RexNode> conditions, ExprText text) {
-        KeyAccessFinder finder = new KeyAccessFinder(NamespaceTable.ENTRIES, 0, ExprCompiler.plain(), text);
-        return finder.findNames(conditions);
+    static ExprText text(LeafQuery query) {
+        return ExprText.of(query.leaf().rowType().getFieldNames());
     }
 
-    static String shownArguments(LeafQuery.FunctionLeaf leaf) {
+    /** Returns the time of FOR SYSTEM_TIME AS OF, or null. */
+    static Expr asOf(LeafQuery query) {
+        return query.leaf() instanceof LeafQuery.TableLeaf leaf && leaf.asOf() != null
+                ? ExprCompiler.plain().compile(leaf.asOf())
+                : null;
+    }
+
+    /** Returns whether the conditions or the version of a table depend on an outer row. */
+    static boolean isCorrelated(LeafQuery query) {
+        return OuterValue.isIn(query.conditions().toArray(RexNode[]::new))
+                || (query.leaf() instanceof LeafQuery.TableLeaf leaf && leaf.asOf() != null
+                        && OuterValue.isIn(leaf.asOf()));
+    }
+
+    static String shown(KeyAccess access) {
+        return access.text().isEmpty() ? "" : " key[" + access.text() + "]";
+    }
+
+    static String shown(LeafQuery.FunctionLeaf leaf) {
         List<String> shown = new ArrayList<>();
         for (int i = 0; i < leaf.arguments().size(); i++) {
             RexNode argument = leaf.arguments().get(i);
@@ -290,150 +239,6 @@ public final class LeafLowering {
                         + ExprText.of(List.of()).of(argument));
             }
         }
-        return String.join(", ", shown);
-    }
-
-    /** An upper bound of SUBTREE's depth; the condition stays a residual as well. */
-    private static RexNode depthLimit(List<RexNode> conditions) {
-        for (RexNode condition : conditions) {
-            if (!(condition instanceof RexCall call) || call.getOperands().size() != 2
-                    || !(call.getOperands().get(0) instanceof RexInputRef ref) || ref.getIndex() != 1) {
-                continue;
-            }
-            RexNode bound = call.getOperands().get(1);
-            switch (call.getKind()) {
-                case LESS_THAN, LESS_THAN_OR_EQUAL, EQUALS -> {
-                    if (RelOptUtil.InputFinder.bits(bound).isEmpty()) {
-                        return bound;
-                    }
-                }
-                case SEARCH -> {
-                    List<Conditions.Interval> intervals = Conditions.intervals(
-                            ((RexLiteral) bound).getValueAs(Sarg.class));
-                    boolean open = intervals.stream().anyMatch(i -> i.high() == null);
-                    if (!open && intervals.getLast().high() instanceof Long most) {
-                        return new org.apache.calcite.rex.RexBuilder(
-                                new org.apache.calcite.jdbc.JavaTypeFactoryImpl()).makeBigintLiteral(
-                                        java.math.BigDecimal.valueOf(most));
-                    }
-                }
-                default -> {
-                }
-            }
-        }
-        return null;
-    }
-
-    /** The columns whose values are really read. */
-    private static ImmutableBitSet read(LeafQuery query, List<RexNode> residual, int[] columns) {
-        ImmutableBitSet all = ImmutableBitSet.of(columns);
-        if (query.projects() != null || query.needed() == null) {
-            return all;
-        }
-        return query.needed().union(RelOptUtil.InputFinder.bits(residual, null)).intersect(all);
-    }
-
-    /** What is looked at once there is a row. */
-    private static ImmutableBitSet columnsOfRows(LeafQuery query, List<RexNode> late) {
-        ImmutableBitSet wanted = query.projects() == null
-                ? query.needed()
-                : RelOptUtil.InputFinder.bits(query.projects(), null);
-        return wanted.union(RelOptUtil.InputFinder.bits(late, null));
-    }
-
-    /** -1 for columns that keep their place in the row but are not read. */
-    private static int[] masked(int[] columns, ImmutableBitSet read) {
-        return IntStream.of(columns).map(i -> read.get(i) ? i : -1).toArray();
-    }
-
-    /** The columns that residual and projection look at, ascending. */
-    static int[] columns(LeafQuery query, List<RexNode> residual) {
-        if (query.projects() == null) {
-            return IntStream.range(0, query.leaf().rowType().getFieldCount()).toArray();
-        }
-        List<RexNode> seen = new ArrayList<>(query.projects());
-        seen.addAll(residual);
-        return RelOptUtil.InputFinder.bits(seen, null).toArray();
-    }
-
-    private Expr residual(List<RexNode> conditions, int[] columns) {
-        return conditions.isEmpty() ? null : conjunction(conditions, compiler(columns));
-    }
-
-    public static Expr conjunction(List<RexNode> conditions, ExprCompiler compiler) {
-        if (conditions.size() == 1) {
-            return compiler.compile(conditions.getFirst());
-        }
-        Expr[] all = compiler.compileAll(conditions).toArray(Expr[]::new);
-        return (row, frame) -> {
-            for (Expr each : all) {
-                if (!each.holds(row, frame)) {
-                    return false;
-                }
-            }
-            return true;
-        };
-    }
-
-    private ExprCompiler compiler(int[] columns) {
-        return new ExprCompiler(i -> java.util.Arrays.binarySearch(columns, i));
-    }
-
-    RelDataType shape(RelDataType rowType, int[] columns) {
-        RelDataTypeFactory.Builder shape = types.builder();
-        for (int column : columns) {
-            shape.add(rowType.getFieldList().get(column));
-        }
-        return shape.build();
-    }
-
-    /** What {@link Operator#entryColumns} says of the projection of a scan that says {@code scanned}. */
-    private static List<EntryColumn> entryColumns(List<RexNode> projects, int[] columns, List<EntryColumn> scanned) {
-        if (scanned == null) {
-            return null;
-        }
-        List<EntryColumn> each = new ArrayList<>();
-        for (RexNode project : projects) {
-            each.add(switch (project) {
-                case RexInputRef ref -> scanned.get(java.util.Arrays.binarySearch(columns, ref.getIndex()));
-                case RexCall call when call.getOperator().getName().equals("SPLIT_PART")
-                        && call.getOperands().get(0) instanceof RexInputRef ref
-                        && call.getOperands().get(1) instanceof RexLiteral delimiter && !delimiter.isNull()
-                        && call.getOperands().get(2) instanceof RexLiteral part && !part.isNull() ->
-                    EntryColumn.part(scanned.get(java.util.Arrays.binarySearch(columns, ref.getIndex())),
-                            (String) ExprCompiler.value(delimiter), Values.whole(ExprCompiler.value(part)));
-                default -> null;
-            });
-        }
-        return each;
-    }
-
-    private PlanNode projected(PlanNode scan, LeafQuery query, int[] columns, ExprText text) {
-        if (query.projects() == null) {
-            return scan;
-        }
-        List<RexNode> projects = query.projects();
-        int[] source = new int[projects.size()];
-        boolean plain = true;
-        boolean identity = projects.size() == columns.length;
-        for (int i = 0; i < source.length; i++) {
-            source[i] = projects.get(i) instanceof RexInputRef ref
-                    ? java.util.Arrays.binarySearch(columns, ref.getIndex())
-                    : -1;
-            plain &= source[i] >= 0;
-            identity &= source[i] == i;
-        }
-        if (identity) {
-            return new PlanNode(scan.name(), scan.detail(), scan.inputs(), query.type(), scan.rows(), scan.ordering(),
-                    scan.operator());
-        }
-        Operator operator = plain
-                ? RowOperators.fields(scan.operator(), source)
-                : RowOperators.project(scan.operator(), compiler(columns).compileAll(projects),
-                        entryColumns(projects, columns, scan.operator().entryColumns()));
-        String detail = text.all(projects, ", ");
-        return new PlanNode("Project", detail, List.of(scan), query.type(), scan.rows(),
-                scan.ordering().project(source),
-                Portability.arePortable(projects) ? RegionScan.project(scan.operator(), operator, detail) : operator);
+        return leaf.function().name() + "(" + String.join(", ", shown) + ")";
     }
 }

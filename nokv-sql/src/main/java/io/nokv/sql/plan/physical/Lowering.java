@@ -18,7 +18,6 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.pgcatalog.SystemRows;
 import io.nokv.sql.plan.condition.Portability;
-import io.nokv.sql.plan.condition.XattrConditions;
 import io.nokv.sql.plan.rel.ComputedCount;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.Lateral;
@@ -41,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelCollation;
@@ -181,8 +181,8 @@ public final class Lowering implements SubPlan.Planner {
 
     /** Lowers the input of a locking clause, which probably stops after {@code fetch} rows. */
     PlanNode lowerCandidates(RelNode rel, RexNode fetch) {
-        LeafQuery leaf = LeafQuery.of(rel);
-        if (leaf != null && fetch != null && !XattrConditions.in(leaf.conditions()).isEmpty()) {
+        LeafQuery leaf = leaves.queryOf(rel);
+        if (leaf != null && fetch != null && !TreeLowering.attributeEqualities(leaves.conditionsOf(leaf)).isEmpty()) {
             // A claim streams the attribute's index, however many items are waiting.
             return leaves.lowerInAnyOrder(leaf);
         }
@@ -191,7 +191,7 @@ public final class Lowering implements SubPlan.Planner {
     }
 
     private PlanNode withoutIndex(RelNode rel, ImmutableBitSet needed) {
-        LeafQuery leaf = LeafQuery.of(rel);
+        LeafQuery leaf = leaves.queryOf(rel);
         if (leaf != null) {
             return leaves.lower(needed == null ? leaf : leaf.needing(needed));
         }
@@ -232,11 +232,10 @@ public final class Lowering implements SubPlan.Planner {
 
     private PlanNode aggregate(LogicalAggregate aggregate) {
         long rows = minRows.getOrDefault(aggregate, 1L);
-        PlanNode counted = plain ? null : CountLowering.lower(aggregate, types, leaves);
-        return counted != null
-                ? counted
-                : AggregateLowering.lower(aggregate,
-                        lower(aggregate.getInput(), AggregateLowering.needed(aggregate)), rows);
+        Supplier<PlanNode> fromRows = () -> AggregateLowering.lower(aggregate,
+                lower(aggregate.getInput(), AggregateLowering.needed(aggregate)), rows);
+        PlanNode counted = plain ? null : CountLowering.lower(aggregate, types, leaves, fromRows);
+        return counted != null ? counted : fromRows.get();
     }
 
     private ExprCompiler compiler() {

@@ -1,12 +1,17 @@
 package io.nokv.sql.plan.physical;
 
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.index.IndexChoice;
+import io.nokv.sql.exec.access.AccessChoice;
+import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.expr.Expr;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.calcite.rel.type.RelDataType;
 
 /**
@@ -20,9 +25,9 @@ import org.apache.calcite.rel.type.RelDataType;
 public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType type, double rows,
         RowOrdering ordering,
         Operator operator) {
-    /** Of a node that is the first of its inputs if there is an index when it runs, else the second one. */
-    private static final String CHOICE = "IndexChoice";
-
+    /** Of a node whose inputs are the candidate and the fallback of an {@link AccessChoice}. */
+    private static final String CHOICE = "AccessChoice";
+    static final String TREE_WALK = "TreeWalk";
     static final String INDEX_SCAN = "IndexScan";
     private static final ScopedValue<Boolean> MEASURED = ScopedValue.newInstance();
 
@@ -37,10 +42,35 @@ public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDat
         return ScopedValue.where(MEASURED, true).call(planning::get);
     }
 
-    /** @param model the one of the two plans whose estimate counts; both must have its ordering */
-    static PlanNode choice(PlanNode byIndex, PlanNode otherwise, PlanNode model, IndexChoice operator) {
-        return new PlanNode(CHOICE, "", List.of(byIndex, otherwise), model.type, model.rows, model.ordering,
-                operator);
+    /**
+     * Returns a choice between two plans for the same rows.
+     *
+     * @param ordering must hold for both
+     */
+    static PlanNode choice(Candidate candidate, PlanNode plan, PlanNode fallback, double rows, RowOrdering ordering) {
+        return new PlanNode(CHOICE, "", List.of(plan, fallback), fallback.type, rows, ordering,
+                new AccessChoice(candidate, plan.operator, fallback.operator, fallback.accessPaths()));
+    }
+
+    /** Returns the ways in which the fallback of a choice can read its table. */
+    private Set<AccessPath> accessPaths() {
+        if (operator instanceof AccessChoice choice) {
+            Set<AccessPath> paths = inputs.getLast().accessPaths();
+            paths.add(choice.candidate().path());
+            return paths;
+        }
+        return inputs.isEmpty()
+                ? EnumSet.of(name.equals(TREE_WALK) ? AccessPath.WALK : AccessPath.SCAN)
+                : inputs.getFirst().accessPaths();
+    }
+
+    /** Returns the plan of a choice that runs with default settings and without indexes, or else this node. */
+    public PlanNode usual() {
+        if (!(operator instanceof AccessChoice choice)) {
+            return this;
+        }
+        AccessPath path = choice.candidate().path();
+        return (path == AccessPath.LOOKUP || path == AccessPath.TOTALS ? inputs.getFirst() : inputs.getLast()).usual();
     }
 
     /** Returns this plan with expressions that are evaluated, and may fail, each time before it reads a row. */
@@ -60,19 +90,43 @@ public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDat
 
     /** As {@code execution} would run it, or has. */
     public ShownPlan explain(Execution execution) {
-        if (name.equals(CHOICE)) {
-            IndexChoice.Decision decision = ((IndexChoice) operator).explain(execution);
-            if (!decision.byIndex()) {
-                return inputs.get(1).explain(execution);
-            }
-            ShownPlan byIndex = inputs.get(0).explain(execution).using(decision.index());
-            return decision.isConcealed()
-                    ? new ShownPlan(CHOICE, "", null, List.of(byIndex, inputs.get(1).explain(execution)))
-                            .withoutCounts()
-                    : byIndex;
+        return explain(execution, true);
+    }
+
+    /** @param withRun false if the result must not depend on what the execution has done */
+    private ShownPlan explain(Execution execution, boolean withRun) {
+        if (operator instanceof AccessChoice choice) {
+            return explainChoice(choice.forecast(execution), execution, withRun);
         }
-        return new ShownPlan(name, detail,
-                operator instanceof MeasuredOperator measured ? measured.counts(execution) : null,
-                inputs.stream().map(input -> input.explain(execution)).toList());
+        MeasuredOperator.Counts counts = withRun && operator instanceof MeasuredOperator measured
+                ? measured.counts(execution)
+                : null;
+        return new ShownPlan(name, detail, counts == null ? "" : counts.access(), counts,
+                inputs.stream().map(input -> input.explain(execution, withRun)).toList());
+    }
+
+    private ShownPlan explainChoice(AccessChoice.Forecast forecast, Execution execution, boolean withRun) {
+        if (forecast.outcome() == AccessChoice.Outcome.CONCEALED) {
+            return new ShownPlan("IndexChoice", "", "", null,
+                    List.of(inputs.getFirst().explain(execution, false).using(forecast.index()),
+                            inputs.getLast().explain(execution, false)));
+        }
+        List<ShownPlan> ran = inputs.stream().filter(input -> withRun && input.hasRun(execution))
+                .map(input -> input.explain(execution, true).using(forecast.index())).toList();
+        if (!ran.isEmpty()) {
+            return ran.size() == 1 ? ran.getFirst() : new ShownPlan(CHOICE, "", "", null, ran);
+        }
+        return switch (forecast.outcome()) {
+            case CANDIDATE -> inputs.getFirst().explain(execution, withRun).using(forecast.index());
+            case FALLBACK, CONCEALED -> inputs.getLast().explain(execution, withRun);
+            case UNKNOWN -> usual().explain(execution, withRun)
+                    .withAccess(accessPaths().stream().map(AccessPath::label).collect(Collectors.joining(" or ")));
+        };
+    }
+
+    private boolean hasRun(Execution execution) {
+        return operator instanceof MeasuredOperator measured
+                ? measured.counts(execution).loops() > 0
+                : inputs.stream().anyMatch(input -> input.hasRun(execution));
     }
 }

@@ -13,30 +13,34 @@ import java.util.stream.Stream;
 /**
  * An operator as EXPLAIN shows it.
  *
+ * @param access the access paths that a table was read by, or that it may be read by; empty if the name says it or nothing is read
  * @param counts null unless the statement was run
  */
-public record ShownPlan(String name, String detail, MeasuredOperator.Counts counts, List<ShownPlan> inputs) {
+public record ShownPlan(String name, String detail, String access, MeasuredOperator.Counts counts,
+        List<ShownPlan> inputs) {
     /** A line above {@code input} that is no operator. */
     public static ShownPlan heading(String name, ShownPlan input) {
-        return new ShownPlan(name, "", null, List.of(input));
+        return new ShownPlan(name, "", "", null, List.of(input));
     }
 
     /** Returns this plan with the name of the index that its scan reads, unless that name is empty. */
     ShownPlan using(String index) {
         boolean named = name.equals(PlanNode.INDEX_SCAN) && !index.isEmpty();
-        return new ShownPlan(name, named ? "using " + index + " on " + detail : detail, counts,
+        return new ShownPlan(name, named ? "using " + index + " on " + detail : detail, access, counts,
                 inputs.stream().map(input -> input.using(index)).toList());
     }
 
-    ShownPlan withoutCounts() {
-        return new ShownPlan(name, detail, null, inputs.stream().map(ShownPlan::withoutCounts).toList());
+    /** Returns this plan with other access paths for its scan. */
+    ShownPlan withAccess(String paths) {
+        return new ShownPlan(name, detail, inputs.isEmpty() ? paths : access, counts,
+                inputs.stream().map(input -> input.withAccess(paths)).toList());
     }
 
     /** The rows of the answer: a line for each operator with its inputs indented below, or one JSON text with PostgreSQL's field names. */
     public List<String> rows(List<ShownPlan> subPlans, ExplainOptions options) {
         if (options.json()) {
             ArrayNode all = JsonNodeFactory.instance.arrayNode();
-            new ShownPlan(name, detail, counts, Stream.concat(inputs.stream(), subPlans.stream()).toList())
+            new ShownPlan(name, detail, access, counts, Stream.concat(inputs.stream(), subPlans.stream()).toList())
                     .json(all.addObject().putObject("Plan"), options);
             return List.of(all.toString());
         }
@@ -47,7 +51,8 @@ public record ShownPlan(String name, String detail, MeasuredOperator.Counts coun
     }
 
     private void text(String indent, ExplainOptions options, List<String> lines) {
-        lines.add(indent + name + (detail.isEmpty() ? "" : " " + detail) + actual(options));
+        lines.add(indent + name + (detail.isEmpty() ? "" : " " + detail)
+                + (access.isEmpty() ? "" : " access[" + access + "]") + actual(options));
         inputs.forEach(input -> input.text(indent + "  ", options, lines));
     }
 
@@ -67,6 +72,9 @@ public record ShownPlan(String name, String detail, MeasuredOperator.Counts coun
 
     private void json(ObjectNode into, ExplainOptions options) {
         into.put("Node Type", name).put("Detail", detail);
+        if (!access.isEmpty()) {
+            into.put("Access Path", access);
+        }
         if (counts != null) {
             // PostgreSQL's tools multiply by the loops.
             long loops = Math.max(1, counts.loops());

@@ -134,7 +134,8 @@ record SubPlanGroups(PlanNode plan, SubQueryGroups groups) {
         return true;
     }
 
-    private static double reads(PlanNode node) {
+    private static double reads(PlanNode plan) {
+        PlanNode node = plan.usual();
         return node.inputs().isEmpty() ? node.rows() : node.inputs().stream().mapToDouble(SubPlanGroups::reads).sum();
     }
 

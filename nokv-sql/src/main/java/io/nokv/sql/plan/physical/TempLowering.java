@@ -3,14 +3,11 @@ package io.nokv.sql.plan.physical;
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.exec.scan.TempScan;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.plan.condition.TableConditions;
 import java.util.List;
 import java.util.Objects;
-import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.core.TableScan;
-import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +31,11 @@ final class TempLowering {
     static PlanNode lower(TableScan scan, List<RexNode> conditions, @Nullable ImmutableBitSet needed) {
         TempTable.Relation relation = scan.getTable().unwrapOrThrow(TempTable.Relation.class);
         List<TempTable.Index> indexes = relation.table().uniqueIndexes();
+        TableConditions analyzed = TableConditions.analyze(scan.getRowType(), conditions, 0);
         TempScan.Key key = null;
         String detail = relation.table().name();
         for (int i = 0; i < indexes.size() && key == null; i++) {
-            List<RexNode> values = indexes.get(i).columns().stream().map(column -> valueOf(column, conditions))
+            List<RexNode> values = indexes.get(i).columns().stream().map(column -> valueOf(column, analyzed))
                     .takeWhile(Objects::nonNull).toList();
             if (values.size() == indexes.get(i).columns().size()) {
                 key = new TempScan.Key(i, ExprCompiler.plain().compileAll(values));
@@ -49,20 +47,8 @@ final class TempLowering {
                 new TempScan(relation, needed == null ? null : needed.toBitSet(), key));
     }
 
-    private static @Nullable RexNode valueOf(int column, List<RexNode> conditions) {
-        for (RexNode condition : conditions) {
-            for (int side = 0; side < 2 && condition.getKind() == SqlKind.EQUALS; side++) {
-                List<RexNode> operands = ((RexCall) condition).getOperands();
-                RexNode field = operands.get(side);
-                field = field.getKind() == SqlKind.CAST && RexUtil.isLosslessCast(field)
-                        ? RexUtil.removeCast(field)
-                        : field;
-                if (field instanceof RexInputRef ref && ref.getIndex() == column
-                        && RelOptUtil.InputFinder.bits(operands.get(1 - side)).isEmpty()) {
-                    return operands.get(1 - side);
-                }
-            }
-        }
-        return null;
+    private static @Nullable RexNode valueOf(int column, TableConditions conditions) {
+        return conditions.on(column).stream().filter(each -> each.condition().isA(SqlKind.EQUALS))
+                .map(each -> each.operands().getFirst()).findFirst().orElse(null);
     }
 }

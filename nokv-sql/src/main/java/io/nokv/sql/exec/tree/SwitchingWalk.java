@@ -1,0 +1,147 @@
+package io.nokv.sql.exec.tree;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.exec.AccessPath;
+import io.nokv.sql.exec.BatchCursor;
+import io.nokv.sql.exec.Division;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.bounds.PathRange;
+import io.nokv.sql.exec.column.BlockConditions;
+import io.nokv.sql.exec.column.BlockConditions.Condition;
+import io.nokv.sql.exec.column.BlockReader;
+import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.exec.scan.MountEntries;
+import io.nokv.sql.expr.TextOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a whole mount that pass a filter, in the order of their paths. It starts as a walk. When its {@link Rule} says so, it scans the mount
+ * instead and sorts the paths of the matches. If the scan finds too many, the walk continues.
+ */
+public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
+    /** Each match costs a lookup for every level of its path. */
+    private static final int MAX_MATCHES = 8_192;
+
+    /** The decision to switch to the scan, from the numbers of entries so far. */
+    public interface Rule {
+        boolean switches(long visited, long matched);
+    }
+
+    private final FileScan.Target at;
+    private final Execution x;
+    private final List<Condition> filter;
+    private final List<Condition> bound;
+    private final Rule rule;
+    private @Nullable Rows<FileRow> rows;
+    private long visited;
+    private long matched;
+    private boolean isPaused;
+    private boolean hasScanned;
+    private String last = "";
+
+    private SwitchingWalk(FileScan.Target at, List<Condition> filter, Rule rule) {
+        this.at = at;
+        this.x = at.execution();
+        this.filter = filter;
+        this.bound = BlockConditions.bind(filter, x, at.mount());
+        this.rule = rule;
+    }
+
+    /**
+     * Returns a finder of all files that pass a filter.
+     *
+     * @param plainWalk serves a user who sees only parts of a mount
+     */
+    public static FileScan.Finder finder(List<Condition> filter, Function<Execution, Rule> rule,
+            FileScan.Finder plainWalk) {
+        return at -> MountEntries.canReplaceWalk(at.view(), at.mount())
+                ? new SwitchingWalk(at, filter, rule.apply(at.execution()))
+                : plainWalk.open(at);
+    }
+
+    @Override
+    public boolean accepts(EntryBlock block, int i) {
+        boolean holds = BlockConditions.allHold(bound, block, i);
+        visited++;
+        matched += holds ? 1 : 0;
+        return holds;
+    }
+
+    @Override
+    public boolean pauses() {
+        isPaused = !hasScanned && rule.switches(visited, matched);
+        return isPaused;
+    }
+
+    @Override
+    public @Nullable FileRow next() {
+        if (rows == null) {
+            rows = new FileWalk(at.view(), at.mount(), Namespace.ROOT_INODE, "", PathRange.ALL,
+                    at.walkOptions(this, null, Long.MAX_VALUE), x::tick);
+            if (!rule.switches(0, 0)) {
+                AccessPath.WALK.record(x);
+            }
+        }
+        FileRow row = rows.next();
+        if (row == null && isPaused) {
+            isPaused = false;
+            hasScanned = true;
+            List<Entry> all = scanAll();
+            if (all == null) {
+                AccessPath.WALK.record(x);
+            } else {
+                rows.close();
+                rows = FileRows.of(at.reader().rowsOf(all, at.columns()).stream()
+                        .filter(each -> TextOrder.compare(each.path(), last) > 0)
+                        .sorted(Comparator.comparing(FileRow::path, TextOrder::compare)).toList());
+            }
+            row = rows.next();
+        }
+        last = row == null ? last : row.path();
+        return row;
+    }
+
+    /** Returns all matches, or null if there are too many. */
+    private @Nullable List<Entry> scanAll() {
+        BlockReader reader = at.columns().reader();
+        TreeScan scan = new TreeScan(_ -> new MountEntries.Tree(at.view(), at.mount(), ""),
+                new MountEntries.Plan(reader, filter, (_, tree, block, i) -> reader.read(tree.mount(), block, i)));
+        AtomicInteger found = new AtomicInteger();
+        List<Entry> all = new ArrayList<>();
+        Division.<List<Entry>>gather(scan, ReadRequest.Form.BATCHES, x, all, ArrayList::new,
+                (_, cursor, _, into) -> collect((BatchCursor) cursor, found, into)).ifPresent(all::addAll);
+        return found.get() > MAX_MATCHES ? null : all;
+    }
+
+    private static void collect(BatchCursor cursor, AtomicInteger found, List<Entry> into) {
+        while (found.get() <= MAX_MATCHES) {
+            EntryRows entries = cursor.nextBatch(null);
+            if (entries == null || found.addAndGet(entries.count()) > MAX_MATCHES) {
+                return;
+            }
+            EntryBlock block = entries.block();
+            for (int k = 0; k < entries.count(); k++) {
+                int i = entries.places()[k];
+                into.add(block.entry(i, block.number(Field.PARENT, i), block.name(i)));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        if (rows != null) {
+            rows.close();
+        }
+    }
+}
