@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the SQL page: executes the statements of a text in one session and collects a bounded result. Used once, by one thread. */
@@ -22,7 +20,6 @@ final class SqlScript {
     private static final long MAX_CHARACTERS = 4_000_000;
     /** The cost of a cell in addition to its text, so that empty cells are bounded too. */
     private static final int CELL_OVERHEAD = 8;
-    private static final Pattern PLACE = Pattern.compile(" \\(line (\\d{1,9}), column (\\d{1,9})\\)$");
     private static final Set<Column.Type> NUMBERS = EnumSet.of(Column.Type.SMALLINT, Column.Type.INTEGER,
             Column.Type.BIGINT, Column.Type.OID, Column.Type.REAL, Column.Type.DOUBLE, Column.Type.DECIMAL);
 
@@ -175,11 +172,10 @@ final class SqlScript {
         return false;
     }
 
-    /** Converts the line and column at the end of an error message, which refer to one statement, to an offset in the whole text. */
+    /** Converts the line and column of a failure, which refer to one statement, to an offset in the whole text. */
     private Failure locate(SqlFailure failure, int index) {
-        String message = String.valueOf(failure.getMessage());
-        Matcher place = PLACE.matcher(message);
-        if (!place.find()) {
+        String message = failure.message(true, false);
+        if (failure.line() == 0) {
             return new Failure(failure.sqlState(), message, index + 1, null);
         }
         int start = 0;
@@ -188,11 +184,11 @@ final class SqlScript {
             start = text.indexOf(statement, end);
             end = start + statement.length();
         }
-        for (int line = Integer.parseInt(place.group(1)); line > 1 && start < end; line--) {
+        for (int line = failure.line(); line > 1 && start < end; line--) {
             int newline = text.indexOf('\n', start, end);
             start = newline < 0 ? end : newline + 1;
         }
-        return new Failure(failure.sqlState(), message.substring(0, place.start()), index + 1,
-                Math.clamp(start + Long.parseLong(place.group(2)) - 1, start, end));
+        return new Failure(failure.sqlState(), message, index + 1,
+                Math.clamp(start + failure.column() - 1L, start, end));
     }
 }

@@ -138,7 +138,8 @@ final class EntryChanges {
         if (type == FileType.SYMLINK && !byPath) {
             throw SqlState.NOT_SUPPORTED
                     .failure("cannot insert a symlink into this table, because "
-                            + "a symlink requires a target; use INSERT INTO files with the column \"target\"");
+                            + "a symlink requires a target")
+                    .withHint("use INSERT INTO files with the column \"target\"");
         }
         if ((type == FileType.SYMLINK) != (target != null)) {
             throw SqlState.INVALID_PARAMETER
@@ -196,7 +197,7 @@ final class EntryChanges {
             }
         }
         throw SqlState.INVALID_TEXT.failure("invalid inode type '" + text
-                + "'; use FILE, DIRECTORY, SYMLINK, FIFO, SOCKET, CHAR_DEVICE or BLOCK_DEVICE");
+                + "'").withHint("use FILE, DIRECTORY, SYMLINK, FIFO, SOCKET, CHAR_DEVICE or BLOCK_DEVICE");
     }
 
     private Integer integer(Object[] row, String column) {

@@ -314,7 +314,7 @@ final class TempCommands {
         for (RelationStatement.Name name : statement.names()) {
             if (!isTemporary(name) && name.mayBeStored() && plans.hasStoredView(name.name())) {
                 throw SqlState.NOT_SUPPORTED.failure("cannot drop the stored view \"" + name.name()
-                        + "\" together with a temporary view; use two DROP VIEW statements");
+                        + "\" together with a temporary view").withHint("use two DROP VIEW statements");
             }
             if (!isTemporary(name) && !statement.ifExists()) {
                 throw SqlState.UNDEFINED_TABLE.failure("temporary view \"" + name.name() + "\" does not exist");

@@ -145,8 +145,7 @@ public final class SqlErrors {
     private static SqlFailure validation(CalciteContextException validation) {
         Throwable cause = validation.getCause();
         if (cause instanceof SqlFailure known) {
-            return SqlState.valueOf(known.reason()).failure(
-                    known.getMessage() + at(validation.getPosLine(), validation.getPosColumn()), validation);
+            return known.at(validation.getPosLine(), validation.getPosColumn());
         }
         String message = firstLine(cause == null || cause.getMessage() == null
                 ? validation.getMessage()
@@ -158,11 +157,7 @@ public final class SqlErrors {
                 break;
             }
         }
-        return state.failure(message + at(validation.getPosLine(), validation.getPosColumn()), validation);
-    }
-
-    private static String at(int line, int column) {
-        return line <= 0 ? "" : " (line " + line + ", column " + column + ")";
+        return state.failure(message, validation).at(validation.getPosLine(), validation.getPosColumn());
     }
 
     private static String firstLine(String message) {

@@ -2,6 +2,8 @@ package io.nokv.sql.error;
 
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.api.SqlFailure;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.parser.SqlParserPos;
 
 /**
  * Every SQLSTATE of this engine. Codes follow PostgreSQL where it has one; class NS is the namespace's own. The name is
@@ -67,6 +69,16 @@ public enum SqlState {
     /** @param cause what lies below, or null; never shown to a client */
     public SqlFailure failure(String message, Throwable cause) {
         return new SqlFailure(code, name(), message, cause);
+    }
+
+    /** Returns a failure at a position of the statement. */
+    public SqlFailure failure(String message, SqlParserPos position) {
+        return failure(message).at(position.getLineNum(), position.getColumnNum());
+    }
+
+    /** Returns a failure at the position of a node. */
+    public SqlFailure failure(String message, SqlNode node) {
+        return failure(message, node.getParserPosition());
     }
 
     /** The state a refusal of the namespace shows as. */

@@ -16,7 +16,7 @@ public record NamespacePath(String mount, String path) {
         }
         int colon = text.indexOf(":/");
         if (colon <= 0) {
-            throw SqlState.INVALID_PARAMETER.failure("invalid path '" + text + "'; use /a/b or mount:/a/b");
+            throw SqlState.INVALID_PARAMETER.failure("invalid path '" + text + "'").withHint("use /a/b or mount:/a/b");
         }
         return new NamespacePath(text.substring(0, colon), text.substring(colon + 1));
     }

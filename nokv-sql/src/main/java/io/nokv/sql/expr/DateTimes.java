@@ -118,8 +118,9 @@ public final class DateTimes {
     public static long bin(Interval stride, long time, long origin) {
         if (stride.months() != 0 || stride.millis() <= 0 || stride.micros() % 1_000 != 0) {
             throw SqlState.INVALID_PARAMETER.failure(
-                    "date_bin cannot use '" + stride + "' as its stride; use a positive interval"
-                            + " such as '15 minutes', without months, years or fractions of a millisecond");
+                    "date_bin cannot use '" + stride + "' as its stride").withHint(
+                            "use a positive interval"
+                                    + " such as '15 minutes', without months, years or fractions of a millisecond");
         }
         return checked(time - Math.floorMod(time - origin, stride.millis()));
     }

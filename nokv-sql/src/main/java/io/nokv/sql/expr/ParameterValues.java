@@ -46,7 +46,7 @@ public final class ParameterValues {
             try {
                 bound[i] = value == null ? null : convert(value, types.get(i), zone);
             } catch (SqlFailure e) {
-                throw new SqlFailure(e.sqlState(), e.reason(), "parameter " + (i + 1) + ": " + e.getMessage(), null);
+                throw e.inParameter(i + 1);
             }
         }
         return bound;
@@ -117,8 +117,8 @@ public final class ParameterValues {
             return number(value, type).longValueExact();
         } catch (ArithmeticException _) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
-                    .failure("cannot convert " + value + " to type " + type
-                            + "; use a whole number within the range of that type");
+                    .failure("cannot convert " + value + " to type " + type)
+                    .withHint("use a whole number within the range of that type");
         }
     }
 

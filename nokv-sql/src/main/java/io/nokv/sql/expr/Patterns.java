@@ -46,7 +46,7 @@ public final class Patterns {
                 case 's' -> (options & ~Pattern.MULTILINE) | Pattern.DOTALL;
                 case 'g' -> options;
                 default -> throw SqlState.INVALID_PARAMETER
-                        .failure("invalid regular expression option: '" + flag + "'; use c, g, i, n or s");
+                        .failure("invalid regular expression option: '" + flag + "'").withHint("use c, g, i, n or s");
             };
         }
         try {

@@ -132,7 +132,8 @@ public final class Texts {
     public static String splitPart(String text, String delimiter, long n) {
         if (n == 0) {
             throw SqlState.INVALID_PARAMETER.failure(
-                    "the field position of SPLIT_PART must not be 0; use 1 for the first field or -1 for the last");
+                    "the field position of SPLIT_PART must not be 0")
+                    .withHint("use 1 for the first field or -1 for the last");
         }
         if (delimiter.isEmpty()) {
             return n == 1 || n == -1 ? text : "";

@@ -56,7 +56,8 @@ final class ByteEncodings {
 
     private static SqlFailure unknown(String format) {
         return SqlState.INVALID_PARAMETER
-                .failure("unrecognized encoding \"" + Casts.shorten(format) + "\"; use hex, base64 or escape");
+                .failure("unrecognized encoding \"" + Casts.shorten(format) + "\"")
+                .withHint("use hex, base64 or escape");
     }
 
     static String toText(byte[] bytes, String encoding) {
@@ -72,7 +73,7 @@ final class ByteEncodings {
     private static void requireUtf8(String encoding) {
         if (!encoding.replace("-", "").equalsIgnoreCase("utf8")) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("encoding \"" + Casts.shorten(encoding) + "\" is not supported; use UTF8");
+                    .failure("encoding \"" + Casts.shorten(encoding) + "\" is not supported").withHint("use UTF8");
         }
     }
 }

@@ -32,7 +32,8 @@ final class TimeFields {
         TimeField field = TimeField.find((String) name);
         if (field == null) {
             throw SqlState.INVALID_PARAMETER.failure("unit '" + Casts.shorten((String) name)
-                    + "' not recognized; use a time unit such as second, minute, hour, day, week, month or year");
+                    + "' not recognized")
+                    .withHint("use a time unit such as second, minute, hour, day, week, month or year");
         }
         return field;
     }
@@ -43,8 +44,9 @@ final class TimeFields {
         if (!field.isUnit() || field == TimeField.NANOSECOND) {
             throw SqlState.INVALID_PARAMETER
                     .failure(
-                            "unit '" + name + "' is not a unit of time that this function accepts; use a unit"
-                                    + " such as second, hour, day or year");
+                            "unit '" + name + "' is not a unit of time that this function accepts")
+                    .withHint("use a unit"
+                            + " such as second, hour, day or year");
         }
         return field;
     }

@@ -149,7 +149,8 @@ final class TimeFunctions {
             }
         }
         throw SqlState.INVALID_PARAMETER.failure(
-                "time zone '" + Casts.shorten(name) + "' not recognized; use a name such as 'Europe/Berlin' or 'UTC'");
+                "time zone '" + Casts.shorten(name) + "' not recognized")
+                .withHint("use a name such as 'Europe/Berlin' or 'UTC'");
     }
 
     /** Loaded on first use. */

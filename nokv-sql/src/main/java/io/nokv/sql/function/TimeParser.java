@@ -40,7 +40,8 @@ final class TimeParser {
             } else if (Character.isLetterOrDigit(format.charAt(i))) {
                 throw SqlState.NOT_SUPPORTED.failure(
                         "the date/time format pattern at '" + Casts.shorten(format.substring(i)) + "' is not"
-                                + " supported; use " + PATTERNS
+                                + " supported")
+                        .withHint("use " + PATTERNS
                                 + ", and put other letters in double quotes");
             } else {
                 parser.at += Character.isLetterOrDigit(text.charAt(parser.at)) ? 0 : 1;

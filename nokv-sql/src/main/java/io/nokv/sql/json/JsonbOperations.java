@@ -123,7 +123,7 @@ public final class JsonbOperations {
             }
             if (old != null && last && (edit == Edit.INSERT_BEFORE || edit == Edit.INSERT_AFTER)) {
                 throw SqlState.INVALID_PARAMETER.failure("cannot replace existing key \"" + key + "\""
-                        + " with jsonb_insert; use jsonb_set");
+                        + " with jsonb_insert").withHint("use jsonb_set");
             }
             List<Map.Entry<String, Jsonb>> members = object.members();
             members.removeIf(member -> member.getKey().equals(key));

@@ -33,19 +33,16 @@ final class ChangeRules {
 
     static void requireDeletable(NamespaceTable table) {
         String remedy = switch (table) {
-            case INODES -> "cannot delete from table inodes; "
-                    + "an inode is deleted with its last entry, so use DELETE FROM dentries or entries";
-            case SNAPSHOTS -> "cannot delete from table snapshots; use the function RETIRE_SNAPSHOT";
-            case INDEXES -> "cannot delete from table indexes; use DROP INDEX";
-            case SUBTREES -> "cannot delete from table subtrees; use nokv authority or the gRPC call ChangeAuthority";
-            case OPEN_FILES, LOCKS ->
-                "cannot delete from table " + table.tableName() + "; end the session with DELETE FROM sessions";
-            case CONTENTS, EXTENTS ->
-                "cannot delete from table " + table.tableName() + "; delete the file, or use WriteContent over gRPC";
+            case INODES -> "an inode is deleted with its last entry, so use DELETE FROM dentries or entries";
+            case SNAPSHOTS -> "use the function RETIRE_SNAPSHOT";
+            case INDEXES -> "use DROP INDEX";
+            case SUBTREES -> "use nokv authority or the gRPC call ChangeAuthority";
+            case OPEN_FILES, LOCKS -> "end the session with DELETE FROM sessions";
+            case CONTENTS, EXTENTS -> "delete the file, or use WriteContent over gRPC";
             default -> null;
         };
         if (remedy != null) {
-            throw SqlState.NOT_PERMITTED.failure(remedy);
+            throw SqlState.NOT_PERMITTED.failure("cannot delete from table " + table.tableName()).withHint(remedy);
         }
     }
 
@@ -60,25 +57,27 @@ final class ChangeRules {
             case QUOTAS -> Set.of("mount", "scope", "limit_bytes", "limit_inodes").contains(column.name());
             case OWNER_QUOTAS -> Set.of("mount", "owner", "id", "limit_bytes", "limit_inodes").contains(column.name());
             case INODES -> throw SqlState.NOT_PERMITTED
-                    .failure("cannot insert into table inodes; use INSERT INTO entries, which also creates the inode"
-                            + TreeRewriter.at(target));
+                    .failure("cannot insert into table inodes", target)
+                    .withHint("use INSERT INTO entries, which also creates the inode");
             case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
-                    .failure("cannot insert into table snapshots; use the function SNAPSHOT_SUBTREE"
-                            + TreeRewriter.at(target));
+                    .failure("cannot insert into table snapshots", target)
+                    .withHint("use the function SNAPSHOT_SUBTREE");
             case CONTENTS, EXTENTS -> throw SqlState.NOT_PERMITTED.failure(
-                    "cannot insert into table " + table.tableName() + "; use COPY files FROM STDIN or the"
-                            + " gRPC call WriteContent instead" + TreeRewriter.at(target));
+                    "cannot insert into table " + table.tableName(), target).withHint(
+                            "use COPY files FROM STDIN or the"
+                                    + " gRPC call WriteContent instead");
             case INDEXES ->
                 throw SqlState.NOT_PERMITTED
-                        .failure("cannot insert into table indexes; use CREATE INDEX" + TreeRewriter.at(target));
+                        .failure("cannot insert into table indexes", target).withHint("use CREATE INDEX");
             case SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> throw SqlState.NOT_PERMITTED
-                    .failure("cannot insert into table " + table.tableName() + "; its rows are created by gRPC calls"
-                            + TreeRewriter.at(target));
+                    .failure("cannot insert into table " + table.tableName() + "; its rows are created by gRPC calls",
+                            target);
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure(
                     "column " + column.name() + " of " + table.tableName() + " cannot be set; give the INSERT"
-                            + " a column list that omits this column" + TreeRewriter.at(target));
+                            + " a column list that omits this column",
+                    target);
         }
     }
 
@@ -96,7 +95,7 @@ final class ChangeRules {
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
-                    + " cannot be changed" + TreeRewriter.at(target));
+                    + " cannot be changed", target);
         }
     }
 }

@@ -71,10 +71,9 @@ final class ChangeTarget {
         }
         if (name.names.size() <= 2 && Catalog.has(schema, name.names.getLast())) {
             throw SqlState.NOT_PERMITTED
-                    .failure("the views in schema " + schema + " are read-only and cannot be changed"
-                            + TreeRewriter.at(written));
+                    .failure("the views in schema " + schema + " are read-only and cannot be changed", written);
         }
-        throw SqlState.UNDEFINED_TABLE.failure("Object '" + name + "' not found" + TreeRewriter.at(written));
+        throw SqlState.UNDEFINED_TABLE.failure("Object '" + name + "' not found", written);
     }
 
     /** Returns null for a temporary table. */
@@ -142,8 +141,9 @@ final class ChangeTarget {
 
     List<TableColumn> inserted(@Nullable SqlNodeList list) {
         if (isOfAllMounts()) {
-            throw SqlState.NOT_PERMITTED.failure("cannot insert into a table that spans all mounts; use INSERT INTO "
-                    + tableName() + ", and set the column \"mount\" to choose a mount" + TreeRewriter.at(written));
+            throw SqlState.NOT_PERMITTED.failure("cannot insert into a table that spans all mounts", written)
+                    .withHint("use INSERT INTO "
+                            + tableName() + ", and set the column \"mount\" to choose a mount");
         }
         List<TableColumn> columns = list == null ? columns() : named(list);
         if (table != null) {
@@ -166,18 +166,17 @@ final class ChangeTarget {
             String column = ((SqlIdentifier) node).names.getLast();
             TableColumn found = columns().stream().filter(each -> each.name().equalsIgnoreCase(column)).findFirst()
                     .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.failure(
-                            "Column '" + column + "' not found in table '" + tableName() + "'"
-                                    + TreeRewriter.at(node)));
+                            "Column '" + column + "' not found in table '" + tableName() + "'", node));
             if (columns.contains(found)) {
                 throw SqlState.DUPLICATE_COLUMN
-                        .failure("column " + column + " is assigned more than once" + TreeRewriter.at(node));
+                        .failure("column " + column + " is assigned more than once", node);
             }
             columns.add(found);
         }
         for (List<String> same : SYNONYMS) {
             if (table != null && names(columns).containsAll(same)) {
                 throw SqlState.DUPLICATE_COLUMN.failure("columns " + String.join(" and ", same)
-                        + " represent the same value; set only one of them" + TreeRewriter.at(list));
+                        + " represent the same value; set only one of them", list);
             }
         }
         return columns;
@@ -196,8 +195,9 @@ final class ChangeTarget {
     void requireAssignable(TableColumn column, boolean inserts) {
         if (temporary != null && temporary.generatedAlways().contains(column.name())
                 && !(inserts && overridesIdentity)) {
-            throw SqlState.GENERATED_ALWAYS.failure("column \"" + column.name() + "\" is GENERATED ALWAYS; use DEFAULT"
-                    + (inserts ? " or OVERRIDING SYSTEM VALUE" : ""));
+            throw SqlState.GENERATED_ALWAYS.failure("column \"" + column.name() + "\" is GENERATED ALWAYS")
+                    .withHint("use DEFAULT"
+                            + (inserts ? " or OVERRIDING SYSTEM VALUE" : ""));
         }
     }
 

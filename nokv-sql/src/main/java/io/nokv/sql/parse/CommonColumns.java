@@ -122,8 +122,7 @@ final class CommonColumns {
             Source right = columns.source(join.getRight(), name);
             if (left == null || right == null) {
                 throw SqlState.AMBIGUOUS_COLUMN
-                        .failure("common column " + name + " appears more than once on one side of the join"
-                                + TreeRewriter.at(join));
+                        .failure("common column " + name + " appears more than once on one side of the join", join);
             }
             needed |= !left.tables.equals(columns.firstTable(join.getLeft(), name))
                     || !right.tables.equals(columns.firstTable(join.getRight(), name));

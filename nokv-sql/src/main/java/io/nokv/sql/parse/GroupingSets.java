@@ -52,12 +52,13 @@ final class GroupingSets {
             throw SqlState.NOT_SUPPORTED.failure(
                     call.getKind() + " cannot contain a duplicate column when it refers to the select list by"
                             + " position or alias; remove the duplicate, or replace select-list positions and"
-                            + " aliases with their expressions" + TreeRewriter.at(call));
+                            + " aliases with their expressions",
+                    call);
         }
         boolean cube = call.getKind() == SqlKind.CUBE;
         if (cube && elements.size() > MAX_CUBE_ELEMENTS) {
             throw SqlState.STATEMENT_TOO_COMPLEX
-                    .failure("CUBE is limited to " + MAX_CUBE_ELEMENTS + " elements" + TreeRewriter.at(call));
+                    .failure("CUBE is limited to " + MAX_CUBE_ELEMENTS + " elements", call);
         }
         SqlParserPos position = call.getParserPosition();
         List<SqlNode> sets = IntStream.range(0, cube ? 1 << elements.size() : elements.size() + 1).mapToObj(set -> {

@@ -32,7 +32,8 @@ public sealed interface IndexStatement extends ParsedStatement {
     /** Returns the error for any other index on a table of the namespace. */
     static SqlFailure unsupported() {
         return SqlState.NOT_SUPPORTED.failure(
-                "this kind of index is not supported; use CREATE INDEX ON files (column, ...) with name, extension, size,"
+                "this kind of index is not supported")
+                .withHint("use CREATE INDEX ON files (column, ...) with name, extension, size,"
                         + " mtime, uid or gid, or CREATE INDEX ON xattrs (value) WHERE name = 'user.label'");
     }
 

@@ -117,7 +117,8 @@ final class InsertRewriter {
             if (operands.size() != columns.size()) {
                 throw SqlState.SYNTAX_ERROR.failure(
                         "the row has " + operands.size() + " values, but there are " + columns.size()
-                                + " target columns" + TreeRewriter.at(row));
+                                + " target columns",
+                        row);
             }
             rows.add(IntStream.range(0, operands.size())
                     .mapToObj(i -> target.insertedValue(operands.get(i), columns.get(i)))
@@ -192,14 +193,13 @@ final class InsertRewriter {
     }
 
     private Change.Conflict conflict(ChangeClauses.OnConflict clause) {
-        String at = " (line " + clause.position().getLineNum() + ", column " + clause.position().getColumnNum() + ")";
         Map<String, List<String>> keys = target.keys();
         List<String> key = List.of();
         if (clause.constraint() != null) {
             key = keys.get(clause.constraint());
             if (key == null) {
                 throw SqlState.UNDEFINED_OBJECT.failure("constraint \"" + clause.constraint() + "\" for table \""
-                        + target.tableName() + "\" does not exist" + at);
+                        + target.tableName() + "\" does not exist", clause.position());
             }
         } else if (!clause.key().isEmpty()) {
             Set<String> named = new HashSet<>(clause.key());
@@ -208,15 +208,18 @@ final class InsertRewriter {
             }
             key = keys.values().stream().filter(each -> named.equals(Set.copyOf(each))).findFirst()
                     .orElseThrow(() -> SqlState.INVALID_COLUMN_REFERENCE.failure("table " + target.tableName()
-                            + " has no unique key that matches ON CONFLICT; its keys are " + keys.values() + at));
+                            + " has no unique key that matches ON CONFLICT; its keys are " + keys.values(),
+                            clause.position()));
         }
         if (clause.columns().isEmpty()) {
             return new Change.Conflict(key, null);
         }
         Change update = target.change(Change.Verb.UPDATE, target.updated(clause.columns()), false);
         if (target.table() != null && update.given().contains("parent")) {
-            throw SqlState.NOT_SUPPORTED.failure("ON CONFLICT DO UPDATE cannot set the column \"parent\"; use a"
-                    + " separate UPDATE statement to move the entry" + at);
+            throw SqlState.NOT_SUPPORTED
+                    .failure("ON CONFLICT DO UPDATE cannot set the column \"parent\"", clause.position())
+                    .withHint("use a"
+                            + " separate UPDATE statement to move the entry");
         }
         return new Change.Conflict(key, update);
     }

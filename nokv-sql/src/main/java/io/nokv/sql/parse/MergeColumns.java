@@ -94,7 +94,7 @@ final class MergeColumns {
             throw (column.isSimple() ? SqlState.UNDEFINED_COLUMN : SqlState.UNDEFINED_TABLE)
                     .failure("column \"" + column
                             + "\" cannot be used here, because the clause applies to rows that have no "
-                            + (column.ofTarget ? "source" : "target") + " row" + TreeRewriter.at(column));
+                            + (column.ofTarget ? "source" : "target") + " row", column);
         }
         if (hidden && visible.size() == 1 && column.isSimple()) {
             column.setNames(List.of(visible.getFirst(), column.getSimple()), null);

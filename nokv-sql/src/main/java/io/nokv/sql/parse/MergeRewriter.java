@@ -59,7 +59,7 @@ final class MergeRewriter {
         NamespaceTable table = target.table();
         if (table != null && table.changesAtOnce()) {
             throw SqlState.NOT_SUPPORTED.failure("MERGE is not supported for table " + table.tableName()
-                    + ", whose changes are not atomic; use INSERT ... ON CONFLICT" + TreeRewriter.at(merge));
+                    + ", whose changes are not atomic", merge).withHint("use INSERT ... ON CONFLICT");
         }
         List<String> known = new ArrayList<>(deletion.known());
         if (table != null && withVerb(Change.Verb.UPDATE).stream().anyMatch(when -> ChangeTarget
@@ -107,7 +107,7 @@ final class MergeRewriter {
             if (values > columns.size()
                     || (values < columns.size() && (when.columns() != null || target.temporary() == null))) {
                 throw SqlState.SYNTAX_ERROR.failure("the row has " + values + " values, but there are "
-                        + columns.size() + " target columns" + TreeRewriter.at(when.values()));
+                        + columns.size() + " target columns", when.values());
             }
             written.put(when, columns.subList(0, values));
             all.addAll(columns);

@@ -68,7 +68,8 @@ final class Percentiles {
         }
         if (!SqlTypeUtil.isNumeric(value)) {
             throw SqlState.UNDEFINED_FUNCTION
-                    .failure("percentile_cont requires a numeric argument; use percentile_disc for other types");
+                    .failure("percentile_cont requires a numeric argument")
+                    .withHint("use percentile_disc for other types");
         }
         return binding.getTypeFactory().createTypeWithNullability(
                 binding.getTypeFactory().createSqlType(SqlTypeName.DOUBLE), true);
@@ -79,7 +80,7 @@ final class Percentiles {
         if (call.getOperator() instanceof SqlUnresolvedFunction
                 && NAMES.contains(Trees.name(call).toUpperCase(Locale.ROOT))) {
             throw (Trees.name(call).equals("mode") ? SqlState.WRONG_OBJECT_TYPE : SqlState.UNDEFINED_FUNCTION)
-                    .failure(Trees.name(call) + " needs WITHIN GROUP (ORDER BY ...)" + TreeRewriter.at(call));
+                    .failure(Trees.name(call) + " needs WITHIN GROUP (ORDER BY ...)", call);
         }
         if (call.getKind() != SqlKind.WITHIN_GROUP || !(call.operand(0) instanceof SqlCall percentile)
                 || !NAMES.contains(percentile.getOperator().getName().toUpperCase(Locale.ROOT))
@@ -89,8 +90,7 @@ final class Percentiles {
         SqlNodeList order = call.operand(1);
         if (order.size() != 1) {
             throw SqlState.UNDEFINED_FUNCTION
-                    .failure(percentile.getOperator().getName() + " requires exactly one ORDER BY expression"
-                            + TreeRewriter.at(call));
+                    .failure(percentile.getOperator().getName() + " requires exactly one ORDER BY expression", call);
         }
         SqlNode value = order.get(0);
         boolean descending = false;

@@ -1,7 +1,5 @@
 package io.nokv.sql.parse;
 
-import static io.nokv.sql.parse.TreeRewriter.at;
-
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
@@ -46,7 +44,8 @@ public final class ReturningClause {
                 .anyMatch(item -> item instanceof SqlIdentifier star && star.isStar() && star.names.size() == 1)) {
             throw SqlState.NOT_SUPPORTED.failure(
                     "RETURNING can use only the columns of the changed table, but * includes the joined"
-                            + " tables; qualify * with the table's name, as in files.*" + at(query));
+                            + " tables; qualify * with the table's name, as in files.*",
+                    query);
         }
         ChangeTarget target = new ChangeTarget(ChangeRewriter.body(parsed.tree()), relations);
         NamespaceTable table = target.table();
@@ -56,7 +55,7 @@ public final class ReturningClause {
         }
         if (table.changesAtOnce()) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("RETURNING is not supported for table " + table.tableName() + at(query));
+                    .failure("RETURNING is not supported for table " + table.tableName(), query);
         }
         SqlParserPos pos = target.position();
         query.setFrom(target.in(Catalog.ALL_MOUNTS));
@@ -95,11 +94,11 @@ public final class ReturningClause {
             public Void visit(SqlCall call) {
                 if (OperatorTable.isAggregate(call.getOperator())) {
                     throw SqlState.GROUPING_ERROR
-                            .failure("aggregate functions are not allowed in RETURNING" + at(call));
+                            .failure("aggregate functions are not allowed in RETURNING", call);
                 }
                 if (call.isA(SqlKind.QUERY) || call.getKind() == SqlKind.OVER) {
                     throw SqlState.NOT_SUPPORTED.failure(
-                            "subqueries and window functions are not supported in RETURNING" + at(call));
+                            "subqueries and window functions are not supported in RETURNING", call);
                 }
                 return super.visit(call);
             }

@@ -1,7 +1,5 @@
 package io.nokv.sql.parse;
 
-import static io.nokv.sql.parse.TreeRewriter.at;
-
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +70,7 @@ public final class RowChoice {
         }
         if (!LockingClauses.of(ordered.fetch).isEmpty()) {
             throw SqlState.NOT_SUPPORTED.failure(LockingClauses.of(ordered.fetch).getFirst().words()
-                    + " is not allowed with " + (distinct ? "DISTINCT clause" : "WITH TIES") + at(ordered));
+                    + " is not allowed with " + (distinct ? "DISTINCT clause" : "WITH TIES"), ordered);
         }
         int keys = 0;
         if (distinct) {
@@ -105,7 +103,7 @@ public final class RowChoice {
             SqlNode key = order.get(keys);
             if (wanted.stream().noneMatch(known -> same(known, key, columns))) {
                 throw SqlState.INVALID_COLUMN_REFERENCE.failure(
-                        "SELECT DISTINCT ON expressions must match initial ORDER BY expressions" + at(distinctOn));
+                        "SELECT DISTINCT ON expressions must match initial ORDER BY expressions", distinctOn);
             }
             missing.removeIf(known -> same(known, key, columns));
             keys++;

@@ -50,7 +50,7 @@ public final class RowCounts {
         }
         BigDecimal value = number.getValueAs(BigDecimal.class).min(MAX_COUNT).setScale(0, RoundingMode.HALF_UP);
         if (value.signum() < 0) {
-            throw SqlState.INVALID_PARAMETER.failure(clause + " must not be negative" + TreeRewriter.at(count));
+            throw SqlState.INVALID_PARAMETER.failure(clause + " must not be negative", count);
         }
         return SqlLiteral.createExactNumeric(value.toPlainString(), position);
     }
@@ -61,7 +61,7 @@ public final class RowCounts {
             public SqlNode visit(SqlIdentifier name) {
                 if (OperatorTable.named(name.toString()).isEmpty()) {
                     throw SqlState.INVALID_COLUMN_REFERENCE
-                            .failure("the argument of " + clause + " must not contain columns" + TreeRewriter.at(name));
+                            .failure("the argument of " + clause + " must not contain columns", name);
                 }
                 return name;
             }
@@ -70,11 +70,11 @@ public final class RowCounts {
             public @Nullable SqlNode visit(SqlCall call) {
                 if (call.isA(SqlKind.QUERY)) {
                     throw SqlState.NOT_SUPPORTED
-                            .failure("a subquery in " + clause + " is not supported" + TreeRewriter.at(call));
+                            .failure("a subquery in " + clause + " is not supported", call);
                 }
                 if (call.getKind() == SqlKind.OVER || OperatorTable.isAggregate(call.getOperator())) {
                     throw SqlState.GROUPING_ERROR.failure(
-                            "aggregate and window functions are not allowed in " + clause + TreeRewriter.at(call));
+                            "aggregate and window functions are not allowed in " + clause, call);
                 }
                 return super.visit(call);
             }

@@ -159,7 +159,7 @@ public final class SqlGrammar {
             having.validate(this, scope);
             if (!SqlTypeUtil.inBooleanFamily(deriveType(scope, having))) {
                 throw SqlState.DATATYPE_MISMATCH
-                        .failure("HAVING must be a condition of type BOOLEAN" + TreeRewriter.at(having));
+                        .failure("HAVING must be a condition of type BOOLEAN", having);
             }
         }
 

@@ -307,14 +307,14 @@ final class TreeRewriter extends SqlShuttle {
             if (function.parameters().get(i).name().equals(name)) {
                 if (values[i] != null) {
                     throw SqlState.UNDEFINED_FUNCTION.failure("argument " + name + " of " + function.name()
-                            + " is given twice" + at(where));
+                            + " is given twice", where);
                 }
                 values[i] = value;
                 return;
             }
         }
-        throw SqlState.UNDEFINED_FUNCTION.failure(function.name() + " has no argument " + name + at(where)
-                + "; expected " + function.signature());
+        throw SqlState.UNDEFINED_FUNCTION
+                .failure(function.name() + " has no argument " + name + "; expected " + function.signature(), where);
     }
 
     /** Exactly one shape must be complete, and nothing given that is neither in it nor optional. */
@@ -335,20 +335,13 @@ final class TreeRewriter extends SqlShuttle {
 
     private static RuntimeException wrongArguments(TableFunction function, SqlCall call) {
         return SqlState.UNDEFINED_FUNCTION
-                .failure("invalid function arguments" + at(call) + "; expected " + function.signature());
-    }
-
-    static String at(SqlNode node) {
-        SqlParserPos pos = node.getParserPosition();
-        return pos.getLineNum() <= 0
-                ? ""
-                : " (line " + pos.getLineNum() + ", column " + pos.getColumnNum() + ")";
+                .failure("invalid function arguments; expected " + function.signature(), call);
     }
 
     private static void requireDepth(SqlNode node, int depth) {
         if (depth > MAX_TREE_DEPTH) {
             throw SqlState.STATEMENT_TOO_COMPLEX.failure("the statement is nested more than " + MAX_TREE_DEPTH
-                    + " levels deep" + at(node));
+                    + " levels deep", node);
         }
         if (node instanceof SqlCall call) {
             for (SqlNode operand : call.getOperandList()) {

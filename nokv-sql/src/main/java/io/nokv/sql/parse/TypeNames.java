@@ -90,9 +90,8 @@ public final class TypeNames {
 
     private static SqlTypeNameSpec element(TypeName type) {
         SqlParserPos position = type.position();
-        String where = " (line " + position.getLineNum() + ", column " + position.getColumnNum() + ")";
         if (UNSUPPORTED.contains(type.name())) {
-            throw SqlState.NOT_SUPPORTED.failure("type " + type.name() + " is not supported" + where);
+            throw SqlState.NOT_SUPPORTED.failure("type " + type.name() + " is not supported", position);
         }
         List<Integer> modifiers = type.modifiers();
         SqlTypeName basic = type.name().equals("bpchar") && modifiers.isEmpty() ? null : BASIC.get(type.name());
@@ -103,11 +102,11 @@ public final class TypeNames {
                 ? 2
                 : SqlTypeName.STRING_TYPES.contains(basic) || type.name().startsWith("time") ? 1 : 0;
         if (modifiers.size() > allowed) {
-            throw SqlState.SYNTAX_ERROR.failure("syntax error: too many modifiers for type " + type.name() + where);
+            throw SqlState.SYNTAX_ERROR.failure("syntax error: too many modifiers for type " + type.name(), position);
         }
         if (!modifiers.isEmpty() && modifiers.getFirst() < (basic == SqlTypeName.DECIMAL ? 1 : 0)) {
             throw SqlState.INVALID_PARAMETER.failure(
-                    "invalid length or precision " + modifiers.getFirst() + " for type " + type.name() + where);
+                    "invalid length or precision " + modifiers.getFirst() + " for type " + type.name(), position);
         }
         return new SqlBasicTypeNameSpec(basic,
                 modifiers.isEmpty() ? RelDataType.PRECISION_NOT_SPECIFIED : modifiers.getFirst(),

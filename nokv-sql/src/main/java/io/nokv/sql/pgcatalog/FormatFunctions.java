@@ -138,7 +138,7 @@ final class FormatFunctions {
                 yield Identifiers.quote(value);
             }
             default -> throw SqlState.INVALID_PARAMETER
-                    .failure("unrecognized format() type specifier \"" + type + "\"; use %s, %I, %L or %%");
+                    .failure("unrecognized format() type specifier \"" + type + "\"").withHint("use %s, %I, %L or %%");
         };
     }
 
@@ -151,7 +151,7 @@ final class FormatFunctions {
                         : Iterables.indexOf(UNITS, size.group(2)::equalsIgnoreCase);
         if (power < 0 || size.group(1).length() > MAX_SIZE_DIGITS) {
             throw SqlState.INVALID_PARAMETER.failure("invalid size: \"" + Casts.shorten(text)
-                    + "\"; use a number and one of the units " + String.join(", ", UNITS));
+                    + "\"").withHint("use a number and one of the units " + String.join(", ", UNITS));
         }
         BigInteger bytes = new BigDecimal(size.group(1)).multiply(KILO.pow(power)).setScale(0, RoundingMode.HALF_UP)
                 .toBigInteger();

@@ -268,7 +268,8 @@ public final class SqlPlanner {
             }
             if (!Changes.isTransactional(change) && (name != null || !parsed.changesInWith().isEmpty())) {
                 throw SqlState.NOT_SUPPORTED.failure("changes to table " + change.tableName()
-                        + " take effect immediately and cannot be combined with a change in WITH; use a statement of their own");
+                        + " take effect immediately and cannot be combined with a change in WITH")
+                        .withHint("use a statement of their own");
             }
             if (parsed.returning() == null) {
                 return new Part(name, new ChangePart(change, query, null, name == null, null), rows, List.of());
@@ -313,8 +314,9 @@ public final class SqlPlanner {
             Part main = options.analyze() ? PlanNode.measured(() -> part(explained, null)) : part(explained, null);
             if (options.analyze() && (main.runnable.change() != null || !withItems.isEmpty())) {
                 throw SqlState.NOT_SUPPORTED.failure(
-                        "EXPLAIN ANALYZE supports only queries; use plain EXPLAIN, or run EXPLAIN ANALYZE on"
-                                + " a SELECT with the same WHERE clause");
+                        "EXPLAIN ANALYZE supports only queries").withHint(
+                                "use plain EXPLAIN, or run EXPLAIN ANALYZE on"
+                                        + " a SELECT with the same WHERE clause");
             }
             locks &= options.analyze();
             Operator lines = execution -> {

@@ -228,7 +228,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
                 }
                 if (endpoint.options().tls() != null && ctx.pipeline().get(SslHandler.class) == null) {
                     throw new SqlFailure("28000", "TLS_REQUIRED",
-                            "this server accepts only TLS connections; use sslmode=verify-full", null);
+                            "this server accepts only TLS connections", null).withHint("use sslmode=verify-full");
                 }
                 if (ClientListener.isSurplus(serverAddress, clientAddress)) {
                     throw new SqlFailure("53300", "TOO_MANY_CONNECTIONS",

@@ -5,8 +5,6 @@ import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the INSERT of a COPY for batches of rows. An error names the line and the column instead of the parameter. */
@@ -14,7 +12,6 @@ final class CopyBatches {
     private static final int BATCH = 500;
     /** A batch stays in memory while the server waits for more rows. */
     private static final long MAX_BATCH_BYTES = 256L << 10;
-    private static final Pattern PARAMETER = Pattern.compile("parameter (\\d+): ");
 
     private final List<String> columns;
     private final ToLongFunction<List<List<Object>>> execute;
@@ -63,13 +60,7 @@ final class CopyBatches {
 
     /** Returns the failure with its place in the input. */
     SqlFailure at(long number, @Nullable Integer column, SqlFailure failure) {
-        String message = String.valueOf(failure.getMessage());
-        Matcher parameter = PARAMETER.matcher(message);
-        boolean named = parameter.lookingAt();
-        Integer index = named ? (Integer) (Integer.parseInt(parameter.group(1)) - 1) : column;
-        return new SqlFailure(failure.sqlState(), failure.reason(),
-                unit + " " + number + (index == null ? "" : ", column \"" + columns.get(index) + "\"") + ": "
-                        + (named ? message.substring(parameter.end()) : message),
-                failure);
+        Integer index = failure.parameter() > 0 ? (Integer) (failure.parameter() - 1) : column;
+        return failure.inData(unit + " " + number + (index == null ? "" : ", column \"" + columns.get(index) + "\""));
     }
 }

@@ -31,7 +31,8 @@ record CopyFormat(boolean csv, boolean header, char delimiter, String nothing, c
     static boolean isBinary(Map<String, String> options) {
         String encoding = options.getOrDefault("encoding", "UTF8").replace("-", "");
         if (!encoding.equalsIgnoreCase("UTF8")) {
-            throw refused("0A000", "NOT_SUPPORTED", "COPY encoding " + encoding + " is not supported; use UTF8");
+            throw refused("0A000", "NOT_SUPPORTED", "COPY encoding " + encoding + " is not supported")
+                    .withHint("use UTF8");
         }
         if (isOn(options, "freeze")) {
             throw refused("0A000", "NOT_SUPPORTED", "COPY FREEZE is not supported");
@@ -59,7 +60,8 @@ record CopyFormat(boolean csv, boolean header, char delimiter, String nothing, c
         if (!csv && !format.equals("text")) {
             throw refused("0A000", "NOT_SUPPORTED",
                     "COPY format " + format
-                            + " is not supported; use text, csv or binary, or for COPY FROM also parquet or jsonl");
+                            + " is not supported")
+                    .withHint("use text, csv or binary, or for COPY FROM also parquet or jsonl");
         }
         if (!csv && (options.containsKey("quote") || options.containsKey("escape")
                 || options.containsKey("force_quote"))) {

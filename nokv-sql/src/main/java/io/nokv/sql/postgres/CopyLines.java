@@ -114,7 +114,7 @@ final class CopyLines implements CopyRows {
         try {
             text = MessageReader.utf8(bytes, 0, bytes.length);
         } catch (SqlFailure e) {
-            throw new SqlFailure(e.sqlState(), e.reason(), "line " + number() + ": " + e.getMessage(), e);
+            throw e.inData("line " + number());
         }
         if (text.equals("\\.")) {
             ended = true;

@@ -18,6 +18,7 @@ import io.nokv.load.tree.TreePaths;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.SelectedPaths;
@@ -192,7 +193,7 @@ final class CopyPathList implements CopyReceiver {
             inserter.finish();
         } catch (NamespaceException e) {
             throw e.reason() == Reason.TOO_LARGE
-                    ? new NamespaceException(e.reason(), e.getMessage() + "; use nokv load", e)
+                    ? SqlErrors.of(e).withHint("use nokv load")
                     : e;
         }
     }

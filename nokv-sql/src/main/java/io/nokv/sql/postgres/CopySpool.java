@@ -80,8 +80,9 @@ final class CopySpool implements AutoCloseable {
         if (!administrator && (options.format() == InputFormat.PARQUET || input.isParquet())) {
             input.close();
             throw SqlState.NOT_PERMITTED.failure(
-                    "only a superuser may send Parquet to COPY; use CSV, or load the file with the command"
-                            + " nokv load");
+                    "only a superuser may send Parquet to COPY").withHint(
+                            "use CSV, or load the file with the command"
+                                    + " nokv load");
         }
         return input;
     }

@@ -4,39 +4,27 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlErrors;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The fields of an error message: severity, SQLSTATE, message, place in the statement, hint, and the stable reason. */
 final class ErrorFields {
-    private static final Pattern PLACE = Pattern.compile(" \\(line (\\d+), column (\\d+)\\)$");
-    /** Between what is wrong and what to do about it. */
-    private static final String HINT = "; use ";
-
     private ErrorFields() {}
 
     /** @param severity ERROR, or FATAL when the connection ends with it; @param sql the statement, or null */
     static Map<Character, String> of(Throwable failure, String severity, String sql) {
         SqlFailure known = SqlErrors.of(failure);
-        String message = known.getMessage();
         Map<Character, String> fields = new LinkedHashMap<>();
         fields.put('S', severity);
         fields.put('V', severity);
         fields.put('C', known.sqlState());
-        Matcher place = PLACE.matcher(message);
-        if (sql != null && place.find()) {
-            int position = position(sql, Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2)));
-            if (position > 0) {
-                message = message.substring(0, place.start());
-                fields.put('P', Integer.toString(position));
-            }
+        int position = sql == null || known.line() == 0 ? 0 : position(sql, known.line(), known.column());
+        if (position > 0) {
+            fields.put('P', Integer.toString(position));
         }
-        int hint = message.lastIndexOf(HINT);
-        if (hint > 0) {
-            fields.put('H', "U" + message.substring(hint + 3) + ".");
-            message = message.substring(0, hint);
+        String hint = known.hint();
+        if (hint != null) {
+            fields.put('H', Character.toUpperCase(hint.charAt(0)) + hint.substring(1) + ".");
         }
-        fields.put('M', message);
+        fields.put('M', known.message(false, position == 0));
         fields.put('R', known.reason());
         return fields;
     }

@@ -163,7 +163,7 @@ final class Login {
             }
             if (named) {
                 throw new SqlFailure("3D000", "MOUNT_NOT_FOUND", "database \"" + database
-                        + "\" does not exist; use the name of a mount, like " + options.defaultMount(), e);
+                        + "\" does not exist", e).withHint("use the name of a mount, like " + options.defaultMount());
             }
             return session(options.defaultMount(), settings);
         }

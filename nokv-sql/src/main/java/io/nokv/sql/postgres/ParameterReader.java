@@ -29,9 +29,9 @@ final class ParameterReader {
         DataType known = DataTypes.ofOid(type);
         if (known == null) {
             throw new SqlFailure("0A000", "NOT_SUPPORTED",
-                    "parameter " + number + ": binary values of the type with OID " + type
+                    "binary values of the type with OID " + type
                             + " are not supported; send the value in text format",
-                    null);
+                    null).inParameter(number);
         }
         if (known.size() > 0 && known.id() != Column.Type.NAME && known.size() != value.length) {
             throw new SqlFailure("22P03", "INVALID_PARAMETER",

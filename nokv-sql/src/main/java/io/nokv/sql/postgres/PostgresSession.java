@@ -362,8 +362,9 @@ final class PostgresSession implements AutoCloseable {
         if (statement.types().length > 0) {
             throw SqlState.UNDEFINED_PARAMETER
                     .failure(
-                            "there is no parameter $1 in a simple query; use Parse and Bind (the extended"
-                                    + " query protocol) to pass parameters");
+                            "there is no parameter $1 in a simple query")
+                    .withHint("use Parse and Bind (the extended"
+                            + " query protocol) to pass parameters");
         }
         portals.close("");
         boolean[] formats = statement.command() instanceof SessionCommand.Cursor(CursorStatement.Fetch fetch)

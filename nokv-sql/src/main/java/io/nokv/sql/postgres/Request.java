@@ -78,7 +78,7 @@ sealed interface Request {
             case 'c' -> new CopyDone();
             case 'f' -> new CopyFail(in.text());
             case 'F' -> throw new SqlFailure("0A000", "NOT_SUPPORTED",
-                    "fast-path function calls are not supported; use SELECT", null);
+                    "fast-path function calls are not supported", null).withHint("use SELECT");
             default -> throw MessageReader.malformed("unexpected message type '" + frame.type() + "'");
         };
         in.end();

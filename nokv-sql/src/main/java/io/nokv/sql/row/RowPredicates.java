@@ -46,8 +46,9 @@ public final class RowPredicates {
     private static List<SqlNode> fields(SqlNode row, SqlCall other) {
         if (row.isA(SqlKind.QUERY)) {
             throw SqlState.NOT_SUPPORTED.failure(
-                    "a comparison of a row with a subquery is not supported; use IN, as in (a, b) IN"
-                            + " (SELECT ...)");
+                    "a comparison of a row with a subquery is not supported").withHint(
+                            "use IN, as in (a, b) IN"
+                                    + " (SELECT ...)");
         }
         if (!(row instanceof SqlCall call) || call.getKind() != SqlKind.ROW) {
             throw SqlState.DATATYPE_MISMATCH.failure("a row value such as (a, b) can be compared only with"

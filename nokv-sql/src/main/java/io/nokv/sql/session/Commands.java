@@ -93,7 +93,8 @@ public final class Commands {
             case SessionCommand.Cursor(CursorStatement.Fetch fetch) -> fetch(fetch, portal, inPortions);
             case SessionCommand.Cursor(CursorStatement.Close close) -> close(close.cursor(), portal);
             case SessionCommand.Copy _ ->
-                throw SqlState.NOT_SUPPORTED.failure("COPY is not supported over JDBC; use a PostgreSQL client");
+                throw SqlState.NOT_SUPPORTED.failure("COPY is not supported over JDBC")
+                        .withHint("use a PostgreSQL client");
         };
     }
 
@@ -205,7 +206,7 @@ public final class Commands {
             bytes += MemoryBudget.weight(row);
             if (bytes > MAX_STORED_BYTES) {
                 throw SqlState.OUT_OF_MEMORY.failure("the result of FETCH exceeds the limit of " + MAX_STORED_BYTES
-                        + " bytes for a client that reads it in portions; use a smaller count");
+                        + " bytes for a client that reads it in portions").withHint("use a smaller count");
             }
             portal.charge(bytes);
             rows.add(row);

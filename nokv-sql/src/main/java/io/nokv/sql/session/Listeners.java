@@ -91,7 +91,8 @@ public final class Listeners {
 
     void listen(String name) {
         if (starter == null) {
-            throw SqlState.NOT_SUPPORTED.failure("LISTEN is not supported over JDBC; use a PostgreSQL client");
+            throw SqlState.NOT_SUPPORTED.failure("LISTEN is not supported over JDBC")
+                    .withHint("use a PostgreSQL client");
         }
         if (!open.containsKey(name)) {
             if (open.size() == MAX_CHANNELS) {

@@ -199,8 +199,8 @@ public final class SettingRules {
     }
 
     static SqlFailure unsupported(String name, String text, String supported) {
-        return new SqlFailure("0A000", "NOT_SUPPORTED", name + " cannot be set to \"" + text + "\"; use " + supported,
-                null);
+        return new SqlFailure("0A000", "NOT_SUPPORTED", name + " cannot be set to \"" + text + "\"", null)
+                .withHint("use " + supported);
     }
 
     static SqlFailure invalid(String name, String text) {

@@ -39,7 +39,8 @@ public enum Dialect {
             }
         }
         throw SqlState.INVALID_PARAMETER
-                .failure("invalid value for parameter \"" + SETTING + "\": \"" + label + "\"; use nokv or postgresql");
+                .failure("invalid value for parameter \"" + SETTING + "\": \"" + label + "\"")
+                .withHint("use nokv or postgresql");
     }
 
     /** Returns the dialect that a session's settings select, or the default of its protocol if they select none. */

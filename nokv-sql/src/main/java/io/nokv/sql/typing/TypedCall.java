@@ -154,20 +154,20 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
 
     private SqlFailure mismatch(SqlParserPos pos, List<String> types) {
         String name = getName();
-        String at = pos.getLineNum() > 0 ? " (line " + pos.getLineNum() + ", column " + pos.getColumnNum() + ")" : "";
         if (name.startsWith(CAST)) {
             return SqlState.DATATYPE_MISMATCH.failure("cannot cast type " + types.getFirst() + " to "
-                    + name.substring(CAST.length()).toLowerCase(Locale.ROOT) + at);
+                    + name.substring(CAST.length()).toLowerCase(Locale.ROOT), pos);
         }
         if (Set.of("CASE", "COALESCE", "GREATEST", "LEAST").contains(name)) {
             return SqlState.DATATYPE_MISMATCH
-                    .failure(name + " types " + String.join(", ", types) + " cannot be matched" + at);
+                    .failure(name + " types " + String.join(", ", types) + " cannot be matched", pos);
         }
         return SqlState.UNDEFINED_FUNCTION.failure(FunctionTable.isSymbol(name)
                 ? "operator does not exist: " + (types.size() > 1 ? types.getFirst() + " " : "") + name + " "
-                        + types.getLast() + at
+                        + types.getLast()
                 : "function " + name.toLowerCase(Locale.ROOT) + "("
                         + String.join(", ", types.subList(0, Math.min(8, types.size())))
-                        + ") does not exist" + at);
+                        + ") does not exist",
+                pos);
     }
 }

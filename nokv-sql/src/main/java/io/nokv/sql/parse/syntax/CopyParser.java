@@ -42,8 +42,9 @@ final class CopyParser {
 
     private CopyStatement withOptions(boolean from, String source, List<String> columns) {
         if (in.is(Token.Kind.STRING) || in.is("PROGRAM")) {
-            throw SqlState.NOT_SUPPORTED.failure("COPY with a server-side file or program is not supported; use "
-                    + (from ? "FROM STDIN" : "TO STDOUT") + ", or \\copy in psql");
+            throw SqlState.NOT_SUPPORTED.failure("COPY with a server-side file or program is not supported")
+                    .withHint("use "
+                            + (from ? "FROM STDIN" : "TO STDOUT") + ", or \\copy in psql");
         }
         // PostgreSQL accepts either word for both directions.
         if (!in.acceptUnlisted(from ? "STDOUT" : "STDIN")) {

@@ -16,7 +16,7 @@ final class CursorParser {
         boolean binary = false;
         while (!in.accept("CURSOR")) {
             if (in.is("SCROLL")) {
-                throw SqlState.NOT_SUPPORTED.failure("SCROLL cursors are not supported; use NO SCROLL");
+                throw SqlState.NOT_SUPPORTED.failure("SCROLL cursors are not supported").withHint("use NO SCROLL");
             }
             // Every cursor is insensitive, because it reads one version.
             if (in.accept("BINARY")) {
@@ -43,7 +43,8 @@ final class CursorParser {
         } else if (in.accept("RELATIVE")) {
             rows = count(0);
             if (show && rows > 1) {
-                throw SqlState.NOT_SUPPORTED.failure("FETCH RELATIVE is not supported; use MOVE and FETCH NEXT");
+                throw SqlState.NOT_SUPPORTED.failure("FETCH RELATIVE is not supported")
+                        .withHint("use MOVE and FETCH NEXT");
             }
         } else if (in.accept("PRIOR") || in.accept("BACKWARD") || in.accept("FIRST") || in.accept("LAST")
                 || in.accept("ABSOLUTE")) {

@@ -66,7 +66,7 @@ final class ExplainParser {
             String format = (in.is(Token.Kind.STRING) ? in.string() : in.name()).toUpperCase(Locale.ROOT);
             if (!format.equals("JSON") && !format.equals("TEXT")) {
                 throw SqlState.NOT_SUPPORTED
-                        .failure("EXPLAIN format " + format + " is not supported; use TEXT or JSON");
+                        .failure("EXPLAIN format " + format + " is not supported").withHint("use TEXT or JSON");
             }
             return new ExplainOptions(before.analyze(), before.timing(), format.equals("JSON"));
         }

@@ -68,8 +68,7 @@ final class ExpressionParser {
     private static SqlNode asCondition(SqlNode node) {
         if (node.getKind() == SqlKind.ROW && ((SqlCall) node).operandCount() != 1) {
             throw SqlState.DATATYPE_MISMATCH.failure(
-                    "a condition must be a boolean, not a row of values"
-                            + TokenStream.locate(node.getParserPosition()));
+                    "a condition must be a boolean, not a row of values", node.getParserPosition());
         }
         SqlCall innermost = null;
         SqlNode first = node;
@@ -214,8 +213,7 @@ final class ExpressionParser {
             in.expect(".");
             if (!schema.getSimple().equals("pg_catalog")) {
                 throw SqlState.UNDEFINED_FUNCTION.failure("schema " + schema.getSimple() + " has no operators;"
-                        + " omit the schema or use pg_catalog"
-                        + TokenStream.locate(schema.getParserPosition()));
+                        + " omit the schema or use pg_catalog", schema.getParserPosition());
             }
         }
         String symbol = in.operator();

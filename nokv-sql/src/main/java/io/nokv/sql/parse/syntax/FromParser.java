@@ -205,7 +205,7 @@ final class FromParser {
         String method = in.name();
         if (!method.equals("bernoulli") && !method.equals("system")) {
             throw SqlState.UNDEFINED_OBJECT.failure("tablesample method " + method
-                    + " does not exist; use BERNOULLI or SYSTEM" + TokenStream.locate(start));
+                    + " does not exist", start).withHint("use BERNOULLI or SYSTEM");
         }
         List<SqlNode> arguments = new ArrayList<>(List.of(SqlUtil.stripAs(item)));
         do {
@@ -274,8 +274,7 @@ final class FromParser {
                         || operator.equals(FunctionOperator.INODE_OF) || operator.equals(FunctionOperator.PATH_OF))) {
             throw SqlState.UNDEFINED_FUNCTION
                     .failure(
-                            function + " cannot be called in FROM; call it in the select list instead"
-                                    + TokenStream.locate(start));
+                            function + " cannot be called in FROM; call it in the select list instead", start);
         }
         if (call.getKind() == SqlKind.WITHIN_GROUP || call.getFunctionQuantifier() != null) {
             throw in.invalid("a function in FROM cannot have DISTINCT or ORDER BY", start);

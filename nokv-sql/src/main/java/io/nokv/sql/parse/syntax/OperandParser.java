@@ -119,7 +119,7 @@ final class OperandParser {
         }
         if (new BigInteger(digits.substring(e + 1)).abs().compareTo(MAX_EXPONENT) > 0) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
-                    .failure("the exponent of a number is out of range" + TokenStream.locate(token.position()));
+                    .failure("the exponent of a number is out of range", token.position());
         }
         return SqlLiteral.createApproxNumeric(digits, token.position());
     }

@@ -132,10 +132,10 @@ final class Operators {
 
     private static SqlFailure missing(SqlCall call, Set<String> ofPostgres) {
         String symbol = call.getOperator().getName();
-        String where = TokenStream.locate(call.getParserPosition());
+        SqlParserPos where = call.getParserPosition();
         return ofPostgres.contains(symbol)
-                ? SqlState.NOT_SUPPORTED.failure("operator " + symbol + " is not supported" + where)
-                : SqlState.UNDEFINED_FUNCTION.failure("operator does not exist: " + symbol + where);
+                ? SqlState.NOT_SUPPORTED.failure("operator " + symbol + " is not supported", where)
+                : SqlState.UNDEFINED_FUNCTION.failure("operator does not exist: " + symbol, where);
     }
 
     /** An infix operator that is not in the operator table. Validation fails unless an earlier step replaces the call. */

@@ -167,7 +167,7 @@ final class QueryParser {
         SqlParserPos position = name.getParserPosition();
         if (items.stream().anyMatch(hasName(name))) {
             throw SqlState.DUPLICATE_ALIAS.failure(
-                    "WITH query name \"" + name + "\" specified more than once" + TokenStream.locate(position));
+                    "WITH query name \"" + name + "\" specified more than once", position);
         }
         in.expect("(");
         SqlNodeList own = in.is("WITH") ? withItems(null) : null;
@@ -176,7 +176,7 @@ final class QueryParser {
             query = own == null ? query() : queryAfter(own);
         } else if (changes == null) {
             throw SqlState.NOT_SUPPORTED.failure("WITH clause containing a data-modifying statement must be at the top"
-                    + " level of a statement, and not in a view" + TokenStream.locate(position));
+                    + " level of a statement, and not in a view", position);
         } else {
             changes.add(new ChangeInWith(items, items.size(), new ChangeParser(in, this).change(own, null)));
             query = changes.getLast().change().tree();

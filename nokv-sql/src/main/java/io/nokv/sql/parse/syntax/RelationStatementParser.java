@@ -108,7 +108,7 @@ final class RelationStatementParser {
         String name = newName();
         if (!temporary) {
             throw SqlState.NOT_SUPPORTED
-                    .failure(statement + " is not supported; use " + remedy + TokenStream.locate(start));
+                    .failure(statement + " is not supported", start).withHint("use " + remedy);
         }
         return name;
     }
@@ -174,7 +174,7 @@ final class RelationStatementParser {
         temporary |= TempTable.SCHEMA.equals(name.schema());
         if (temporary ? !name.mayBeTemporary() : !name.mayBeStored()) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure("cannot create a " + (temporary ? "temporary " : "")
-                    + "relation in schema " + name.schema() + "; omit the schema name" + TokenStream.locate(start));
+                    + "relation in schema " + name.schema() + "; omit the schema name", start);
         }
         return name.name();
     }

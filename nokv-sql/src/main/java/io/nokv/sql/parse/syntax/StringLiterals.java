@@ -78,7 +78,7 @@ final class StringLiterals {
             long codePoint = digits(at, length, 16) == length ? Long.parseLong(literal, at, at + length, 16) : -1;
             if (codePoint < 0 || codePoint > Character.MAX_CODE_POINT) {
                 throw SqlState.INVALID_ESCAPE
-                        .failure("invalid Unicode escape in a string; use \\uXXXX or \\UXXXXXXXX");
+                        .failure("invalid Unicode escape in a string").withHint("use \\uXXXX or \\UXXXXXXXX");
             }
             pending.appendCodePoint((int) codePoint);
             at += length;

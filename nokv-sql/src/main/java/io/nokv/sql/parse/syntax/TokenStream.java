@@ -300,7 +300,7 @@ final class TokenStream {
             index = token.value().length() > 5 ? MAX_PARAMETERS : Integer.parseInt(token.value()) - 1;
             if (index < 0 || index >= MAX_PARAMETERS) {
                 throw SqlState.UNDEFINED_PARAMETER
-                        .failure("there is no parameter " + shown(token) + locate(token.position()));
+                        .failure("there is no parameter " + shown(token), token.position());
             }
         }
         parameters.set(index);
@@ -371,7 +371,7 @@ final class TokenStream {
     void limit(int count, int max, String what) {
         if (count > max) {
             throw SqlState.STATEMENT_TOO_COMPLEX.failure("the statement is too complex: it has more than " + max
-                    + " " + what + locate(position()));
+                    + " " + what, position());
         }
     }
 
@@ -399,7 +399,7 @@ final class TokenStream {
         String where = token.start() == token.end()
                 ? " at end of input"
                 : secret ? "" : " at or near \"" + shown(token) + "\"";
-        return SqlState.SYNTAX_ERROR.failure("syntax error" + where + ": expected " + wanted + locate(position()));
+        return SqlState.SYNTAX_ERROR.failure("syntax error" + where + ": expected " + wanted, position());
     }
 
     private String shown(Token token) {
@@ -411,7 +411,7 @@ final class TokenStream {
 
     /** Returns a syntax error that is not about one unexpected token. */
     SqlFailure invalid(String problem, SqlParserPos position) {
-        return SqlState.SYNTAX_ERROR.failure("syntax error: " + problem + locate(position));
+        return SqlState.SYNTAX_ERROR.failure("syntax error: " + problem, position);
     }
 
     /** Returns 0A000 for a construct that starts at the next token. */
@@ -420,7 +420,7 @@ final class TokenStream {
     }
 
     SqlFailure unsupported(String construct, SqlParserPos position) {
-        return SqlState.NOT_SUPPORTED.failure(construct + " is not supported" + locate(position));
+        return SqlState.NOT_SUPPORTED.failure(construct + " is not supported", position);
     }
 
     /** Fails with 0A000 if the words come next. They name the construct. */
@@ -428,9 +428,5 @@ final class TokenStream {
         if (isAhead(words)) {
             throw unsupported(String.join(" ", words));
         }
-    }
-
-    static String locate(SqlParserPos position) {
-        return " (line " + position.getLineNum() + ", column " + position.getColumnNum() + ")";
     }
 }

@@ -180,7 +180,7 @@ final class Tokenizer {
                         ? HexFormat.fromHexDigits(text, from, at)
                         : -1;
                 if (codePoint < 0 || codePoint > Character.MAX_CODE_POINT) {
-                    throw error("invalid Unicode escape; use \\XXXX or \\+XXXXXX", start);
+                    throw error("invalid Unicode escape", start).withHint("use \\XXXX or \\+XXXXXX");
                 }
                 value.appendCodePoint(codePoint);
             }
@@ -195,7 +195,7 @@ final class Tokenizer {
         Matcher number = NUMBER.matcher(sql).region(start, sql.length());
         if (!number.lookingAt() || number.end() - start > MAX_NUMBER_LENGTH) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
-                    .failure("a number exceeds the limit of " + MAX_NUMBER_LENGTH + " digits" + locate(start));
+                    .failure("a number exceeds the limit of " + MAX_NUMBER_LENGTH + " digits", locate(start));
         }
         lexer.seek(number.end());
         String written = number.group();
@@ -241,12 +241,12 @@ final class Tokenizer {
         return offset - lineStart + 1;
     }
 
-    private String locate(int offset) {
+    private SqlParserPos locate(int offset) {
         int column = column(offset);
-        return TokenStream.locate(new SqlParserPos(line, column));
+        return new SqlParserPos(line, column);
     }
 
     private SqlFailure error(String problem, int offset) {
-        return SqlState.SYNTAX_ERROR.failure("syntax error: " + problem + locate(offset));
+        return SqlState.SYNTAX_ERROR.failure("syntax error: " + problem, locate(offset));
     }
 }

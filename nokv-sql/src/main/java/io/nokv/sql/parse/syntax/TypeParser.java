@@ -223,8 +223,8 @@ final class TypeParser {
             last = intervalUnit();
             boolean ofDays = first.compareTo(TimeUnit.DAY) >= 0 && last.compareTo(TimeUnit.SECOND) <= 0;
             if (ofDays ? first.compareTo(last) >= 0 : (first != TimeUnit.YEAR || last != TimeUnit.MONTH)) {
-                throw in.invalid("an interval cannot have the fields " + first + " TO " + last
-                        + "; use a range such as YEAR TO MONTH or DAY TO SECOND", start);
+                throw in.invalid("an interval cannot have the fields " + first + " TO " + last, start)
+                        .withHint("use a range such as YEAR TO MONTH or DAY TO SECOND");
             }
             fraction = modifiers().stream().findFirst().orElse(fraction);
         }

@@ -62,8 +62,8 @@ final class UserStatementParser {
             String option = in.key();
             if (UNSUPPORTED_OPTIONS.contains(option) || in.isAhead("PASSWORD", "NULL")) {
                 throw SqlState.NOT_SUPPORTED.failure("the user option " + (in.is("PASSWORD") ? "PASSWORD NULL" : option)
-                        + " is not supported; use PASSWORD, SUPERUSER, NOSUPERUSER, LOGIN, NOLOGIN,"
-                        + " UID n GID n [GROUPS (n, ...)] or NOUID");
+                        + " is not supported").withHint("use PASSWORD, SUPERUSER, NOSUPERUSER, LOGIN, NOLOGIN,"
+                                + " UID n GID n [GROUPS (n, ...)] or NOUID");
             }
             if (in.accept("PASSWORD")) {
                 password = in.string();
@@ -129,12 +129,10 @@ final class UserStatementParser {
         boolean changes = named.containsAll(CHANGES);
         if ((!changes && named.stream().anyMatch(CHANGES::contains)) || (grants && !named.contains("SELECT"))) {
             throw SqlState.NOT_SUPPORTED
-                    .failure(
-                            grants
-                                    ? "write privileges cannot be granted individually; use GRANT ALL, which"
-                                            + " grants SELECT, INSERT, UPDATE and DELETE"
-                                    : "write privileges cannot be revoked individually; revoke INSERT, UPDATE"
-                                            + " and DELETE together");
+                    .failure("write privileges cannot be " + (grants ? "granted" : "revoked") + " individually")
+                    .withHint(grants
+                            ? "use GRANT ALL, which grants SELECT, INSERT, UPDATE and DELETE"
+                            : "revoke INSERT, UPDATE and DELETE together");
         }
         boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
         if (!directories && !in.accept("MOUNT")) {
@@ -170,7 +168,8 @@ final class UserStatementParser {
                 named.add(privilege);
             } else {
                 throw SqlState.NOT_SUPPORTED
-                        .failure("unsupported privilege; use SELECT, ALL, or INSERT, UPDATE and DELETE together");
+                        .failure("unsupported privilege")
+                        .withHint("use SELECT, ALL, or INSERT, UPDATE and DELETE together");
             }
         }
         return named;

@@ -86,7 +86,8 @@ public final class TimedConverter extends SqlToRelConverter {
             RelBuilderFactory builders, WithQueries withQueries, Runnable deadline) {
         super((_, _, _, _) -> {
             throw SqlState.NOT_SUPPORTED.failure(
-                    "the planner cannot expand a view in this position; use the view's query as a subquery instead");
+                    "the planner cannot expand a view in this position")
+                    .withHint("use the view's query as a subquery instead");
         }, validator, catalog, cluster, TypedCall.CONVERTLETS, CONFIG.withRelBuilderFactory(builders));
         this.deadline = deadline;
         this.withQueries = withQueries;

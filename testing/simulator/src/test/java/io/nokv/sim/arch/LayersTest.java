@@ -69,6 +69,13 @@ class LayersTest {
     }
 
     @Test
+    void theLoaderUsesOnlyTheClient() {
+        assertEquals(List.of(), arrows((from, to) -> House.isIn(from.getPackageName(), "io.nokv.load")
+                && House.isIn(to.getPackageName(), "io.nokv.fsmeta")
+                && !Set.of("io.nokv.fsmeta.api", "io.nokv.fsmeta.acl").contains(to.getPackageName())));
+    }
+
+    @Test
     void sqlUsesOnlyTheLexerOfTheDriver() {
         assertEquals(List.of(), arrows((from, to) -> House.isIn(from.getPackageName(), "io.nokv.sql")
                 && House.isIn(to.getPackageName(), "io.nokv.jdbc")
@@ -103,7 +110,7 @@ class LayersTest {
     void theRulesSawTheCode() {
         Set<String> layers = new TreeSet<>();
         House.CLASSES.forEach(c -> layers.add(String.valueOf(House.layerOf(c.getPackageName()))));
-        assertTrue(layers.containsAll(Set.of("base", "lsm", "fsmeta", "cluster", "sql")), "saw only " + layers);
+        assertTrue(layers.containsAll(Set.of("base", "lsm", "fsmeta", "load", "cluster", "sql")), "saw only " + layers);
         assertTrue(House.CLASSES.size() > 100, "saw only " + House.CLASSES.size() + " classes");
     }
 }
