@@ -328,7 +328,8 @@ public final class SqlPlanner {
                     others.add(ShownPlan.heading("CTE " + item.name, shown(item, execution)));
                     others.addAll(item.rows.lowering.explainSubPlans(execution));
                 }
-                List<String> text = shown(main, execution).rows(others, options);
+                List<String> text = shown(main, execution).rows(others, options,
+                        options.showsCosts(execution.isOfPostgres()));
                 return Cursor.of(text.stream().map(line -> new Object[]{line}).toList());
             };
             Column column = new Column("plan", "", Column.Type.VARCHAR, 0, 0, false, "");

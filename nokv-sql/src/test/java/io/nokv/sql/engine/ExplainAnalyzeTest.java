@@ -7,7 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
 import java.io.IOException;
+import java.time.ZoneOffset;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,24 @@ class ExplainAnalyzeTest {
             "SELECT rank() OVER (ORDER BY size) r FROM TABLE(SUBTREE('/'))"})
     void theTopOperatorGivesTheRowsOfTheQuery(String query) throws IOException {
         assertEquals(sql.value("SELECT count(*) FROM (" + query + ") q"), plan(query).get("Actual Rows").asLong());
+    }
+
+    @Test
+    void estimatesHavePostgresFormAndAreTheDefaultForItsClients() throws IOException {
+        String query = "SELECT name, size FROM entries WHERE parent = 5 ORDER BY size";
+        List<String> plan = sql.lines("EXPLAIN (COSTS) " + query);
+        assertEquals("Sort size (cost=0.64..1.28 rows=64 width=40)", plan.getFirst());
+        assertTrue(plan.getLast().endsWith(" (cost=0.00..0.64 rows=64 width=40)"), plan::toString);
+        assertEquals(64, new ObjectMapper().readTree((String) sql.value("EXPLAIN (COSTS, FORMAT JSON) " + query))
+                .at("/0/Plan/Plan Rows").asInt());
+        assertEquals("Sort size", sql.lines("EXPLAIN " + query).getFirst());
+        try (SqlSession postgres = sql.engine
+                .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", "", ZoneOffset.UTC, true))) {
+            assertEquals(plan.getFirst(), sql.rows(postgres, "EXPLAIN " + query).getFirst().getFirst());
+            for (String explain : List.of("EXPLAIN (COSTS off) ", "EXPLAIN PLAN FOR ")) {
+                assertEquals("Sort size", sql.rows(postgres, explain + query).getFirst().getFirst());
+            }
+        }
     }
 
     @Test

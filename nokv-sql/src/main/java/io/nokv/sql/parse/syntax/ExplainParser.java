@@ -8,7 +8,7 @@ import java.util.Set;
 /** The parser for the words between EXPLAIN and its statement. */
 final class ExplainParser {
     /** Tools send these options by default, and the plan has nothing to add or omit for them. */
-    private static final Set<String> IGNORED = Keywords.words("VERBOSE COSTS BUFFERS SETTINGS SUMMARY WAL MEMORY");
+    private static final Set<String> IGNORED = Keywords.words("VERBOSE BUFFERS SETTINGS SUMMARY WAL MEMORY");
     private static final Set<String> QUERY_STARTS = Keywords.words("SELECT WITH VALUES TABLE (");
 
     private final TokenStream in;
@@ -21,12 +21,12 @@ final class ExplainParser {
         in.expect("EXPLAIN");
         if (in.acceptUnlisted("PLAN")) {
             skipCalciteOptions();
-            return ExplainOptions.PLAIN;
+            return new ExplainOptions(false, true, false, false);
         }
         if (!in.is("(") || QUERY_STARTS.contains(in.peek(1).key())) {
             boolean analyze = in.accept("ANALYZE") || in.acceptUnlisted("ANALYSE");
             in.accept("VERBOSE");
-            return new ExplainOptions(analyze, true, false);
+            return new ExplainOptions(analyze, true, false, null);
         }
         in.next();
         ExplainOptions options = ExplainOptions.PLAIN;
@@ -57,10 +57,13 @@ final class ExplainParser {
             throw in.unsupported("EXPLAIN (" + in.key() + ")");
         }
         if (in.accept("ANALYZE") || in.acceptUnlisted("ANALYSE")) {
-            return new ExplainOptions(isOn(), before.timing(), before.json());
+            return new ExplainOptions(isOn(), before.timing(), before.json(), before.costs());
         }
         if (in.accept("TIMING")) {
-            return new ExplainOptions(before.analyze(), isOn(), before.json());
+            return new ExplainOptions(before.analyze(), isOn(), before.json(), before.costs());
+        }
+        if (in.accept("COSTS")) {
+            return new ExplainOptions(before.analyze(), before.timing(), before.json(), isOn());
         }
         if (in.accept("FORMAT")) {
             String format = (in.is(Token.Kind.STRING) ? in.string() : in.name()).toUpperCase(Locale.ROOT);
@@ -68,7 +71,7 @@ final class ExplainParser {
                 throw SqlState.NOT_SUPPORTED
                         .failure("EXPLAIN format " + format + " is not supported").withHint("use TEXT or JSON");
             }
-            return new ExplainOptions(before.analyze(), before.timing(), format.equals("JSON"));
+            return new ExplainOptions(before.analyze(), before.timing(), format.equals("JSON"), before.costs());
         }
         if (!IGNORED.contains(in.key())) {
             throw in.error("an option of EXPLAIN, such as ANALYZE or FORMAT");

@@ -101,20 +101,21 @@ public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDat
         MeasuredOperator.Counts counts = withRun && operator instanceof MeasuredOperator measured
                 ? measured.counts(execution)
                 : null;
-        return new ShownPlan(name, detail, counts == null ? "" : counts.access(), counts,
-                inputs.stream().map(input -> input.explain(execution, withRun)).toList());
+        List<ShownPlan> shown = inputs.stream().map(input -> input.explain(execution, withRun)).toList();
+        return new ShownPlan(name, detail, counts == null ? "" : counts.access(),
+                Estimate.of(this, shown.stream().map(ShownPlan::estimate).toList()), counts, shown);
     }
 
     private ShownPlan explainChoice(AccessChoice.Forecast forecast, Execution execution, boolean withRun) {
         if (forecast.outcome() == AccessChoice.Outcome.CONCEALED) {
-            return new ShownPlan("IndexChoice", "", "", null,
+            return ShownPlan.heading("IndexChoice",
                     List.of(inputs.getFirst().explain(execution, false).using(forecast.index()),
                             inputs.getLast().explain(execution, false)));
         }
         List<ShownPlan> ran = inputs.stream().filter(input -> withRun && input.hasRun(execution))
                 .map(input -> input.explain(execution, true).using(forecast.index())).toList();
         if (!ran.isEmpty()) {
-            return ran.size() == 1 ? ran.getFirst() : new ShownPlan(CHOICE, "", "", null, ran);
+            return ran.size() == 1 ? ran.getFirst() : ShownPlan.heading(CHOICE, ran);
         }
         return switch (forecast.outcome()) {
             case CANDIDATE -> inputs.getFirst().explain(execution, withRun).using(forecast.index());

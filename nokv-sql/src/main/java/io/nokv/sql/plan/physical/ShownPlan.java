@@ -16,44 +16,51 @@ import java.util.stream.Stream;
  * @param access the access paths that a table was read by, or that it may be read by; empty if the name says it or nothing is read
  * @param counts null unless the statement was run
  */
-public record ShownPlan(String name, String detail, String access, MeasuredOperator.Counts counts,
+public record ShownPlan(String name, String detail, String access, Estimate estimate, MeasuredOperator.Counts counts,
         List<ShownPlan> inputs) {
     /** A line above {@code input} that is no operator. */
     public static ShownPlan heading(String name, ShownPlan input) {
-        return new ShownPlan(name, "", "", null, List.of(input));
+        return heading(name, List.of(input));
+    }
+
+    /** A line above several plans for the same rows. It has the estimate of the last. */
+    static ShownPlan heading(String name, List<ShownPlan> inputs) {
+        return new ShownPlan(name, "", "", inputs.getLast().estimate, null, inputs);
     }
 
     /** Returns this plan with the name of the index that its scan reads, unless that name is empty. */
     ShownPlan using(String index) {
         boolean named = name.equals(PlanNode.INDEX_SCAN) && !index.isEmpty();
-        return new ShownPlan(name, named ? "using " + index + " on " + detail : detail, access, counts,
+        return new ShownPlan(name, named ? "using " + index + " on " + detail : detail, access, estimate, counts,
                 inputs.stream().map(input -> input.using(index)).toList());
     }
 
     /** Returns this plan with other access paths for its scan. */
     ShownPlan withAccess(String paths) {
-        return new ShownPlan(name, detail, inputs.isEmpty() ? paths : access, counts,
+        return new ShownPlan(name, detail, inputs.isEmpty() ? paths : access, estimate, counts,
                 inputs.stream().map(input -> input.withAccess(paths)).toList());
     }
 
     /** The rows of the answer: a line for each operator with its inputs indented below, or one JSON text with PostgreSQL's field names. */
-    public List<String> rows(List<ShownPlan> subPlans, ExplainOptions options) {
+    public List<String> rows(List<ShownPlan> subPlans, ExplainOptions options, boolean costs) {
         if (options.json()) {
             ArrayNode all = JsonNodeFactory.instance.arrayNode();
-            new ShownPlan(name, detail, access, counts, Stream.concat(inputs.stream(), subPlans.stream()).toList())
-                    .json(all.addObject().putObject("Plan"), options);
+            new ShownPlan(name, detail, access, estimate, counts,
+                    Stream.concat(inputs.stream(), subPlans.stream()).toList())
+                    .json(all.addObject().putObject("Plan"), options, costs);
             return List.of(all.toString());
         }
         List<String> lines = new ArrayList<>();
-        text("", options, lines);
-        subPlans.forEach(plan -> plan.text("", options, lines));
+        text("", options, costs, lines);
+        subPlans.forEach(plan -> plan.text("", options, costs, lines));
         return lines;
     }
 
-    private void text(String indent, ExplainOptions options, List<String> lines) {
+    private void text(String indent, ExplainOptions options, boolean costs, List<String> lines) {
         lines.add(indent + name + (detail.isEmpty() ? "" : " " + detail)
-                + (access.isEmpty() ? "" : " access[" + access + "]") + actual(options));
-        inputs.forEach(input -> input.text(indent + "  ", options, lines));
+                + (access.isEmpty() ? "" : " access[" + access + "]") + (costs ? " " + estimate.text() : "")
+                + actual(options));
+        inputs.forEach(input -> input.text(indent + "  ", options, costs, lines));
     }
 
     private String actual(ExplainOptions options) {
@@ -70,10 +77,13 @@ public record ShownPlan(String name, String detail, String access, MeasuredOpera
                 + ")";
     }
 
-    private void json(ObjectNode into, ExplainOptions options) {
+    private void json(ObjectNode into, ExplainOptions options, boolean costs) {
         into.put("Node Type", name).put("Detail", detail);
         if (!access.isEmpty()) {
             into.put("Access Path", access);
+        }
+        if (costs) {
+            estimate.addTo(into);
         }
         if (counts != null) {
             // PostgreSQL's tools multiply by the loops.
@@ -88,7 +98,7 @@ public record ShownPlan(String name, String detail, String access, MeasuredOpera
                 into.put("Actual Total Time", millis(counts.nanos() / loops));
             }
         }
-        inputs.forEach(input -> input.json(into.withArray("Plans").addObject(), options));
+        inputs.forEach(input -> input.json(into.withArray("Plans").addObject(), options, costs));
     }
 
     private static BigDecimal millis(long nanos) {
