@@ -210,6 +210,8 @@ public final class Membership implements StoreAddresses, AutoCloseable {
             List<String> led = answers.entrySet().stream().filter(answer -> answer.getValue().leaderId() != 0)
                     .map(answer -> others.get(answer.getKey())).toList();
             if (clusters.size() == 1 && !led.isEmpty()) {
+                // That leader may have lost its majority with this node's disk, and then never responds.
+                waitsFor = withoutLeader(clusters.getFirst());
                 JoinResult.Admitted answer = introduction(() -> led);
                 if (answer != null) {
                     // The rows come by snapshot: the cluster need not have begun with these members.
@@ -221,7 +223,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
                     ? "is waiting for nodes " + others.keySet().stream().filter(id -> !answers.containsKey(id)).toList()
                             + ": a new cluster starts only when all its members are running"
                     : clusters.size() == 1
-                            ? NO_DATA + " and is waiting for a leader of the cluster " + clusters.getFirst()
+                            ? withoutLeader(clusters.getFirst())
                             : NO_DATA + ", and the other members belong to different clusters " + clusters;
             if (round >= QUIET_ROUNDS && !waitsFor.equals(logged)) {
                 logged = waitsFor;
@@ -231,6 +233,10 @@ public final class Membership implements StoreAddresses, AutoCloseable {
             ports.scheduler().pause(ASK_AGAIN_NANOS);
         }
         return false;
+    }
+
+    private static String withoutLeader(String cluster) {
+        return NO_DATA + " and is waiting for a leader of the cluster " + cluster;
     }
 
     /** Records the id of the new cluster and returns true, unless one of the other initial members belongs to an existing cluster. */

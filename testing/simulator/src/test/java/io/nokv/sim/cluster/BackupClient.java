@@ -3,46 +3,33 @@ package io.nokv.sim.cluster;
 import static io.nokv.sim.cluster.KvHistory.text;
 
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.backup.IncrementalBackup;
-import io.nokv.kv.backup.LayerStore;
 import io.nokv.kv.backup.Row;
 import io.nokv.kv.backup.SliceIndex;
-import io.nokv.kv.cluster.ClusterExport;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.store.StoredRow;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Makes backups, each from the progress of the one before, and hands their content to the history. Its slices are tiny, so pages end inside rows. */
-final class BackupClient implements LayerStore {
+final class BackupClient {
     private static final int SLICE_BYTES = 400;
 
     private final KvHistory history;
-    private final List<byte[]> layers = new ArrayList<>();
-    private SliceIndex progress;
+    private final BackupLayers layers = new BackupLayers();
 
     BackupClient(KvHistory history) {
         this.history = history;
     }
 
     void backUp(ClusterKv kv) {
-        try (ClusterExport export = kv.export()) {
-            IncrementalBackup backup = new IncrementalBackup(export.header(), export::read, this, progress,
-                    SLICE_BYTES);
-            while (backup.step()) {
-                progress = backup.progress();
-            }
-            progress = backup.result();
-            report(progress);
-        }
+        report(layers.backUp(kv, SLICE_BYTES));
     }
 
     private void report(SliceIndex index) {
-        List<Row> rows = index.slices().stream().flatMap(slice -> slice.load(this).stream()).toList();
+        List<Row> rows = index.slices().stream().flatMap(slice -> slice.load(layers).stream()).toList();
         Timestamp version = index.header().version();
         history.received(version);
         history.backup(version, visibleAt(rows, Timestamp.MAX));
@@ -68,14 +55,4 @@ final class BackupClient implements LayerStore {
         return visible;
     }
 
-    @Override
-    public String put(byte[] layer) {
-        layers.add(layer);
-        return Integer.toString(layers.size() - 1);
-    }
-
-    @Override
-    public byte[] get(String name) {
-        return layers.get(Integer.parseInt(name));
-    }
 }

@@ -35,14 +35,14 @@ import java.util.Collection;
 import java.util.TreeMap;
 
 /** One life of a cluster node. It only connects the production classes to the simulator's ports. */
-final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
+class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     private static final long CACHE_BYTES = 2 << 20;
     private static final long SEGMENT_BYTES = 1 << 20;
 
     private final SimulatedCluster cluster;
     private final long id;
     private final SimNode node;
-    private final VersionFilter filter = new VersionFilter();
+    final VersionFilter filter = new VersionFilter();
     private Rpc rpc;
     private KvNode kv;
     private RootFollower follower;
@@ -144,6 +144,17 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     private void serve(RaftStore store) {
         kv.start(cluster.wrapped(store, node));
+        startNamespace();
+    }
+
+    /** Makes this process use parts that a subclass has built. */
+    void use(KvNode built, ControlPlane plane) {
+        kv = built;
+        control = plane;
+    }
+
+    /** Marks the process as up, and opens its namespace in the background. */
+    void startNamespace() {
         started = true;
         if (cluster.settings().executor() != null) {
             runner = cluster.bug().runner(new ClusterTxnRunner(kv.store(), false));

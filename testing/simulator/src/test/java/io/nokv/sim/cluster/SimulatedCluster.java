@@ -44,7 +44,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** The nodes of one simulated cluster, and what a test does to them. Methods that wait are for the driver's flows. */
-final class SimulatedCluster {
+class SimulatedCluster {
     static final long MILLI = 1_000_000L;
     static final long SECOND = 1_000_000_000L;
     static final List<Long> FOUNDERS = List.of(1L, 2L, 3L);
@@ -119,9 +119,13 @@ final class SimulatedCluster {
     }
 
     private ClusterProcess boot(StoreMachine machine, SimNode life) {
-        ClusterProcess process = new ClusterProcess(this, machine.id(), life);
+        ClusterProcess process = newProcess(machine.id(), life);
         processes.put(machine.id(), process);
         return process;
+    }
+
+    ClusterProcess newProcess(long id, SimNode life) {
+        return new ClusterProcess(this, id, life);
     }
 
     World world() {

@@ -19,6 +19,7 @@ import io.nokv.sim.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -35,7 +36,8 @@ public final class StoreCluster {
     private final World world;
     private PlantedStoreBug bug;
     private final RaftStoreOptions options;
-    private final StoreRulebook rules = new StoreRulebook();
+    /** By cluster id. */
+    private final Map<String, StoreRulebook> rules = new TreeMap<>();
     private final long syncNanos;
     private final BiFunction<StoreMachine, SimNode, StoreUser> users;
     private final List<StoreMachine> machines = new ArrayList<>();
@@ -138,7 +140,11 @@ public final class StoreCluster {
     }
 
     public StoreRulebook rules() {
-        return rules;
+        return rules("");
+    }
+
+    private StoreRulebook rules(String clusterId) {
+        return rules.computeIfAbsent(clusterId, _ -> new StoreRulebook());
     }
 
     long syncNanos() {
@@ -176,8 +182,8 @@ public final class StoreCluster {
         };
     }
 
-    ApplyObserver watch(long storeId, ApplyObserver next) {
-        return rules.watch(storeId, next);
+    ApplyObserver watch(String clusterId, long storeId, ApplyObserver next) {
+        return rules(clusterId).watch(storeId, next);
     }
 
     StoreUser user(StoreMachine machine, SimNode life) {

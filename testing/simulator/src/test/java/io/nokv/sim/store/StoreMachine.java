@@ -1,5 +1,6 @@
 package io.nokv.sim.store;
 
+import io.nokv.base.port.Net;
 import io.nokv.base.port.Promise;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.lsm.Engine;
@@ -110,28 +111,33 @@ public final class StoreMachine {
                     600_000_000_000L);
             RaftLogs logs = new RaftLogs(logOptions, life.scheduler());
             StoreUser user = cluster.user(this, life);
+            if (!user.mayStart()) {
+                up.complete(null);
+                return;
+            }
             EngineOptions options = user.options(EngineOptions.tiny().withMemtableBytes(256 << 10)
                     .withLog(new EngineOptions.Log(SEGMENT_BYTES, 8 << 20, limits, List.of(logs))));
             Vfs vfs = life.ports().vfs();
-            Engine opened = Engine.open("db", options, life.ports());
+            Engine opened = Engine.open(user.directory(), options, life.ports());
             engine = opened;
-            RaftStore hosted = cluster.open(new RaftStoreSetup(id, opened, logs, cluster.world().net().of(life),
-                    life.ports(), cluster.options(), user.applier(),
-                    cluster.watch(id, user.observer(opened)),
-                    transfer(life, vfs), cluster.ids(life)));
-            store = hosted;
-            user.started(hosted);
+            user.run(opened, observer -> {
+                Net net = user.net(cluster.world().net().of(life));
+                store = cluster.open(new RaftStoreSetup(id, opened, logs, net, life.ports(), cluster.options(),
+                        user.applier(), cluster.watch(user.clusterId(), id, observer), transfer(life, net, vfs),
+                        cluster.ids(life)));
+                return store;
+            });
             up.complete(null);
         });
         return up;
     }
 
     /** Half of the worlds have the real one, over the same network as everything else. */
-    private SnapshotTransfer transfer(SimNode life, Vfs vfs) {
+    private SnapshotTransfer transfer(SimNode life, Net net, Vfs vfs) {
         if (cluster.world().entropy("transfer").chance(0.5)) {
             return new DirectTransfer(cluster, life, vfs);
         }
-        return NetSnapshotTransfer.open(id, cluster.world().net().of(life), life.ports(),
+        return NetSnapshotTransfer.open(id, net, life.ports(),
                 SnapshotTransferOptions.of("moving").withPieces(512, 4).withBounds(4, 0, 0)
                         .withTimes(50_000_000L, 2_000_000_000L, 20_000_000_000L, 20_000_000_000L));
     }

@@ -1,14 +1,26 @@
 package io.nokv.sim.store;
 
+import io.nokv.base.port.Net;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
+import java.util.function.Function;
 
-/** What works on the region store of a machine, for one life of its process. Methods are called once each, in this order. */
+/** What works on the region store of a machine, for one life of its process.  */
 public interface StoreUser {
+    /** Returns the directory of the engine. */
+    default String directory() {
+        return "db";
+    }
+
+    /** Returns false if the process exits before it opens its engine. */
+    default boolean mayStart() {
+        return true;
+    }
+
     /** The options of the engine, made from {@code usual}. */
     EngineOptions options(EngineOptions usual);
 
@@ -20,6 +32,21 @@ public interface StoreUser {
     }
 
     default void started(RaftStore store) {}
+
+    /** Runs the process on its open engine. By default it starts the region store at once. */
+    default void run(Engine engine, Function<ApplyObserver, RaftStore> startStore) {
+        started(startStore.apply(observer(engine)));
+    }
+
+    /** Returns the network of the region store. */
+    default Net net(Net usual) {
+        return usual;
+    }
+
+    /** Returns the cluster of the region store. Each cluster has its own Raft history. */
+    default String clusterId() {
+        return "";
+    }
 
     /** Registers; see {@link RegisterApplier}. */
     static StoreUser registers() {
