@@ -30,6 +30,18 @@ final class Bank implements AutoCloseable {
         }
     }
 
+    /** Starts all nodes, and gives the bank's directories regions of their own, until no node has all of them. */
+    static Bank spreadOver(TestCluster cluster) throws SQLException {
+        cluster.startAll().awaitReady();
+        cluster.insist("operators --replicas 3");
+        Bank bank = new Bank(cluster.node(1));
+        for (int account = 0; account < 24; account += 4) {
+            cluster.insist("split default:/d" + account);
+        }
+        Await.value("the regions to spread", cluster::awaitThreeReplicas, cluster::isSpread);
+        return bank;
+    }
+
     /** Transfers through {@code node} until this is closed, or a call fails. */
     void startTransfers(ClusterNode node) {
         teller = CompletableFuture.runAsync(() -> {

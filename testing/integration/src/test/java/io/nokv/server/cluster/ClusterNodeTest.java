@@ -2,16 +2,21 @@ package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
@@ -30,9 +35,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,34 +48,48 @@ import org.junit.jupiter.api.io.TempDir;
 /** Any node answers, and what one acknowledged is there whoever leads. */
 @Tag(Tier.INTEGRATION)
 class ClusterNodeTest {
+    private static final int FILES = 5;
+    private static final long PATIENCE_MILLIS = 300_000;
+
     @TempDir
-    private Path directory;
+    private static Path directory;
+    private static TestCluster cluster;
+    private static int mounts;
 
-    private TestCluster cluster;
+    /** The tests share the cluster, and each has a mount of its own. */
+    private final String mount = "m" + ++mounts;
 
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start() {
         cluster = new TestCluster(directory);
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         cluster.close();
     }
 
+    @BeforeEach
+    void restartStoppedNodes() {
+        cluster.startAll().awaitReady();
+        try (NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 1)) {
+            client.registerMount(mount);
+        }
+    }
+
     /** Answers the version. */
-    private static long create(String address, String name) {
+    private long create(String address, String name) {
         int colon = address.lastIndexOf(':');
         try (NamespaceClient client = NamespaceClient.connect(address.substring(0, colon),
                 Integer.parseInt(address.substring(colon + 1)))) {
             return client.apply(
-                    new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of(name), NewInode.file(0644)), null)
+                    new Mutation.Create(mount, Namespace.ROOT_INODE, FileName.of(name), NewInode.file(0644)), null)
                     .version();
         }
     }
 
-    private static String names(String address) throws Exception {
-        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + address + "/default");
+    private String names(String address) throws Exception {
+        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + address + "/" + mount);
                 Statement s = c.createStatement();
                 ResultSet rows = s.executeQuery("SELECT string_agg(name, ' ') FROM entries")) {
             assertTrue(rows.next());
@@ -77,8 +98,8 @@ class ClusterNodeTest {
     }
 
     /** What came into the root since {@code version}; since now for 0. */
-    private static String since(String address, long version) throws Exception {
-        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + address + "/default");
+    private String since(String address, long version) throws Exception {
+        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + address + "/" + mount);
                 PreparedStatement s = c.prepareStatement(
                         "SELECT string_agg(kind || path_after, ' ') FROM SNAPSHOT_DIFF('/', ?)")) {
             s.setLong(1, version);
@@ -142,7 +163,7 @@ class ClusterNodeTest {
     void connectionsOutliveTheLeader() throws Exception {
         ClusterNode node = cluster.follower();
         int colon = node.grpcAddress().lastIndexOf(':');
-        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + node.jdbcAddress() + "/default");
+        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + node.jdbcAddress() + "/" + mount);
                 Statement s = c.createStatement();
                 NamespaceClient client = NamespaceClient.connect(node.grpcAddress().substring(0, colon),
                         Integer.parseInt(node.grpcAddress().substring(colon + 1)))) {
@@ -151,7 +172,7 @@ class ClusterNodeTest {
             c.setAutoCommit(false);
             assertEquals(1, s.executeUpdate(insert.formatted("open")));
             cluster.stop(cluster.leader());
-            client.apply(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("b"), NewInode.file(0644)),
+            client.apply(new Mutation.Create(mount, Namespace.ROOT_INODE, FileName.of("b"), NewInode.file(0644)),
                     null);
             c.commit();
             try (PreparedStatement batch = c.prepareStatement(insert.replace("'%s'", "?"))) {
@@ -191,7 +212,7 @@ class ClusterNodeTest {
             }
         }
         String replica = TestCluster.awaitReads(cluster.follower()).getReplicaJdbcAddress();
-        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + replica + "/default");
+        try (Connection c = DriverManager.getConnection("jdbc:nokv://" + replica + "/" + mount);
                 Statement s = c.createStatement()) {
             assertTrue(c.isReadOnly());
             SQLException refused = assertThrows(SQLException.class, () -> s.execute("DELETE FROM entries"));
@@ -225,16 +246,83 @@ class ClusterNodeTest {
     /** What a node has is looked at in a copy: the node goes on afterwards as if nobody had. */
     @Test
     @Tag(Tier.SLOW)
-    void aStoppedNodeCanBeChecked() throws Exception {
-        create(cluster.follower().grpcAddress(), "a");
-        int leader = cluster.leader();
-        String[] fsck = {"fsck", "--data", directory.resolve("n" + leader).toString()};
-        assertTrue(CapturedRun.of(fsck).expect(ExitCode.UNAVAILABLE).err().contains("LOCKED"));
-        cluster.stop(leader);
-        assertEquals("1 mounts, 1 directories, 1 inodes, 1 entries, 0 bytes: clean\n",
-                CapturedRun.of(fsck).expect(ExitCode.OK).out());
-        cluster.start(leader);
-        create(cluster.follower().grpcAddress(), "b");
-        assertEquals("a b", names(cluster.follower().jdbcAddress()));
+    void aStoppedNodeCanBeChecked(@TempDir Path own) throws Exception {
+        try (TestCluster fresh = new TestCluster(own)) {
+            ClusterChecks.execute(fresh.follower(), ClusterChecks.insert("default", "a"));
+            int leader = fresh.leader();
+            String[] fsck = {"fsck", "--data", fresh.data(leader).toString()};
+            assertTrue(CapturedRun.of(fsck).expect(ExitCode.UNAVAILABLE).err().contains("LOCKED"));
+            fresh.stop(leader);
+            assertEquals("1 mounts, 1 directories, 1 inodes, 1 entries, 1,000 bytes: clean\n",
+                    CapturedRun.of(fsck).expect(ExitCode.OK).out());
+            fresh.start(leader);
+            ClusterChecks.execute(fresh.follower(), ClusterChecks.insert("default", "b"));
+            assertEquals(List.of("a", "b"),
+                    ClusterChecks.query(ClusterChecks.url(fresh.follower()), "SELECT name FROM entries ORDER BY name"));
+        }
+    }
+
+    /** The client does not wait for a majority with each change. */
+    @Test
+    void whatWasAnsweredIsSeenAtOnceAndKnownToBeThereAfterTheLeaderEnded() {
+        try (NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 8090)) {
+            Namespace early = AsynchronousCommits.of(client);
+            List<String> expected = new ArrayList<>();
+            for (int i = 0; i < 60; i++) {
+                String name = "f%02d".formatted(i);
+                Entry made = early.apply(new Mutation.Create(mount, Namespace.ROOT_INODE, FileName.of(name),
+                        NewInode.file(0644)), null).entry();
+                expected.add(name);
+                assertEquals(made.inode(),
+                        early.lookup(mount, Namespace.ROOT_INODE, FileName.of(name), 0).inode());
+                if (i % 20 == 10) {
+                    assertEquals(expected, names(early));
+                }
+                if (i == 30) {
+                    cluster.stop(cluster.leader());
+                }
+            }
+            early.sync(mount);
+            assertEquals(expected, names(client));
+        }
+    }
+
+    private List<String> names(Namespace namespace) {
+        return namespace.readDirPlus(mount, Namespace.ROOT_INODE, null, 100, 0).entries().stream()
+                .map(entry -> entry.name().toString()).toList();
+    }
+
+    private void create(NamespaceClient client, int from) {
+        for (int i = from; i < from + FILES; i++) {
+            client.apply(new Mutation.Create(mount, Namespace.ROOT_INODE, FileName.of("f" + i), NewInode.file(0644)),
+                    null);
+        }
+    }
+
+    private void hear(Watch watch, int from, int to) {
+        for (int i = from; i < to; i++) {
+            WatchEvent event = watch.next(PATIENCE_MILLIS);
+            assertNotNull(event, "f" + i);
+            assertEquals(FileName.of("f" + i), event.name());
+        }
+    }
+
+    /** A watch goes on when the node that serves it ends, at whichever node takes over. */
+    @Test
+    void everyChangeIsToldOnceWhoeverLeads() {
+        try (NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 8090);
+                Watch watch = client.watch(mount, Namespace.ROOT_INODE, 0, 100)) {
+            create(client, 0);
+            hear(watch, 0, 2);
+            int leader = cluster.leader();
+            cluster.stop(leader);
+            create(client, FILES);
+            hear(watch, 2, 2 * FILES);
+            cluster.start(leader);
+            create(client, 2 * FILES);
+            cluster.stop(cluster.leader());
+            hear(watch, 2 * FILES, 3 * FILES);
+            assertNull(watch.next(0));
+        }
     }
 }

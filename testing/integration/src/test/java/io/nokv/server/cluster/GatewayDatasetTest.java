@@ -39,18 +39,18 @@ class GatewayDatasetTest {
     /** More rows than a transaction buffers in memory, so that its commit is staged. */
     private static final int STAGED_ROWS = KvOptions.defaults().bufferedWrites() + 1_000;
 
-    private GatewayCluster cluster;
+    private TestCluster cluster;
     private Connection connection;
 
     @BeforeAll
     void start(@TempDir Path directory) throws SQLException {
-        cluster = new GatewayCluster(directory, 3);
+        cluster = TestCluster.withGateway(directory, 3);
         connection = connect();
     }
 
     @AfterAll
     void stop() throws SQLException {
-        try (GatewayCluster _ = cluster; Connection _ = connection) {
+        try (TestCluster _ = cluster; Connection _ = connection) {
             assertEquals(0, cluster.gateway().database().namespace().checkDatabase(_ -> {}, _ -> {}).findings());
         }
     }

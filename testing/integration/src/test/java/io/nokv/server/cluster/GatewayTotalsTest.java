@@ -37,7 +37,7 @@ class GatewayTotalsTest {
 
     @Test
     void countsComeFromTotalsAndIncludeLaterChanges(@TempDir Path directory) {
-        try (GatewayCluster cluster = new GatewayCluster(directory, 3);
+        try (TestCluster cluster = TestCluster.withGateway(directory, 3);
                 SqlSession session = cluster.gateway().sql().open(new SqlEngine.SessionOptions(MOUNT, "tester"))) {
             run(session, "INSERT INTO files (path, size) SELECT '/d' || g % 4 || '/e' || g % 400 || '/f' || g, 1"
                     + " FROM generate_series(1, 10000) AS numbers (g)");

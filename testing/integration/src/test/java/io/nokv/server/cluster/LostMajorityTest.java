@@ -37,14 +37,14 @@ class LostMajorityTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theSurvivorsBecomeTheVoters(boolean keepLaterCommits) throws Exception {
-        try (ConfiguredNodes cluster = new ConfiguredNodes(directory, 5)) {
-            Bank bank = cluster.startWithBank();
+        try (TestCluster cluster = TestCluster.stopped(directory, 5)) {
+            Bank bank = Bank.spreadOver(cluster);
             cluster.insist("operators --pause");
             List<Region> regions = cluster.awaitThreeReplicas();
             // One run loses the root's majority, the other that of a data region.
             List<Integer> lost = (keepLaterCommits ? regions.getLast() : regions.getFirst()).getMembersList().stream()
                     .limit(2).map(Long::intValue).toList();
-            List<Integer> survivors = cluster.ids().stream().filter(id -> !lost.contains(id)).toList();
+            List<Integer> survivors = cluster.founderIds().stream().filter(id -> !lost.contains(id)).toList();
             ClusterNode teller = cluster.node(survivors.getFirst());
             bank.startTransfers(teller);
             bank.awaitTransfers(20);
@@ -85,7 +85,7 @@ class LostMajorityTest {
         }
     }
 
-    private Path plan(ConfiguredNodes cluster, List<Integer> survivors, List<Integer> lost, boolean keepLaterCommits)
+    private Path plan(TestCluster cluster, List<Integer> survivors, List<Integer> lost, boolean keepLaterCommits)
             throws Exception {
         Path plan = directory.resolve("plan.json");
         List<Object> arguments = new ArrayList<>(List.of("--make-plan", plan));

@@ -60,7 +60,7 @@ class RegionScansTest {
     private static final int WIDE = 2_000;
     private static final int FILES_PER_TRANSACTION = 2_000;
 
-    private static GatewayCluster cluster;
+    private static TestCluster cluster;
     private static LocalNamespace namespace;
     private static SqlEngine plain;
     private static final List<Long> TOP = new ArrayList<>();
@@ -70,7 +70,7 @@ class RegionScansTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = new GatewayCluster(directory, Tier.size(3, 5));
+        cluster = TestCluster.withGateway(directory, Tier.size(3, 5));
         // The tests count regions, so a fast machine must not split them by load.
         cluster.retry(node -> node.setScheduling(SetSchedulingRequest.newBuilder().setSplitAbove(0).build()));
         namespace = cluster.gateway().database().namespace();
@@ -421,10 +421,10 @@ class RegionScansTest {
                     cluster.retry(
                             node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(region).build()));
                 } else if (seen.size() == 1_000 && Tier.size(0, 1) == 1) {
-                    int leader = cluster.nodes().leader();
-                    cluster.nodes().stop(leader);
+                    int leader = cluster.leader();
+                    cluster.stop(leader);
                     if (leader <= 3) {
-                        cluster.nodes().start(leader);
+                        cluster.start(leader);
                     }
                 }
             }

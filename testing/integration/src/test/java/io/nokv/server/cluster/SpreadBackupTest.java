@@ -50,8 +50,8 @@ class SpreadBackupTest {
         long before;
         long after;
         List<String> snapshots;
-        try (ConfiguredNodes cluster = new ConfiguredNodes(directory.resolve("five"), 5)) {
-            try (Bank bank = cluster.startWithBank()) {
+        try (TestCluster cluster = TestCluster.stopped(directory.resolve("five"), 5)) {
+            try (Bank bank = Bank.spreadOver(cluster)) {
                 CapturedRun.of("snapshot", "create", "/", "--label", "opening", "--addr", cluster.node(1).grpcAddress())
                         .expect(0);
                 snapshots = ClusterChecks.query(ClusterChecks.url(cluster.node(1)), SNAPSHOTS);
@@ -83,7 +83,7 @@ class SpreadBackupTest {
         assertHasSnapshot(url, snapshots);
 
         for (int size : List.of(3, 4)) {
-            try (ConfiguredNodes cluster = new ConfiguredNodes(directory.resolve("restored" + size), size)) {
+            try (TestCluster cluster = TestCluster.stopped(directory.resolve("restored" + size), size)) {
                 restoreAndStart(cluster);
                 assertTrue(cluster.awaitThreeReplicas().size() > 2);
                 ClusterChecks.execute(cluster.node(2), ClusterChecks.insert("default", "after the restore"));
@@ -95,20 +95,20 @@ class SpreadBackupTest {
         }
     }
 
-    private void restoreAndStart(ConfiguredNodes cluster) throws IOException {
-        for (int id : cluster.ids()) {
+    private void restoreAndStart(TestCluster cluster) throws IOException {
+        for (int id : cluster.founderIds()) {
             Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
             CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data",
                     cluster.data(id).toString()).expect(0);
         }
-        cluster.ids().forEach(cluster::start);
+        cluster.founderIds().forEach(cluster::start);
     }
 
     @Test
     void theBackupOfOneNodeRestoresOntoMoreNodesThanReplicas() throws Exception {
         List<String> expected;
         long version;
-        try (ConfiguredNodes one = new ConfiguredNodes(directory.resolve("one"), 1)) {
+        try (TestCluster one = TestCluster.stopped(directory.resolve("one"), 1)) {
             one.start(1);
             one.awaitReady();
             LocalNamespace namespace = one.node(1).database().namespace();
@@ -122,7 +122,7 @@ class SpreadBackupTest {
         }
         assertTrue(CapturedRun.of("restore", backups(), "--as-node", "--data", directory.resolve("none").toString())
                 .expect(ExitCode.FAILED).err().contains("cluster.members"));
-        try (ConfiguredNodes four = new ConfiguredNodes(directory.resolve("four"), 4)) {
+        try (TestCluster four = TestCluster.stopped(directory.resolve("four"), 4)) {
             restoreAndStart(four);
             four.awaitReady();
             LocalNamespace namespace = four.node(4).database().namespace();

@@ -1,19 +1,29 @@
 package io.nokv.server.cluster;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
+import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.Region;
+import io.nokv.proto.cluster.v1.RegionHealth;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
+import io.nokv.proto.cluster.v1.SetSchedulingRequest;
+import io.nokv.proto.cluster.v1.SplitMountRequest;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +31,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
-/** Three nodes, by number, and those that join them. */
+/** The fixture of whole nodes in this process: the founders, by number, and those that join them. */
 public final class TestCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final int MOST_JOINED = 3;
 
     private final Path directory;
-    private final HeldPorts ports = new HeldPorts(3 * (NODES + MOST_JOINED));
+    private final HeldPorts ports;
     private final Map<Integer, String> members = new TreeMap<>();
     private final Map<Integer, String> founders = new TreeMap<>();
     private final Map<Integer, NokvConfig> configs = new TreeMap<>();
@@ -36,8 +47,9 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Integer, SteppedClock> clocks = new TreeMap<>();
     /** By sending and receiving node; empty unless the links can be cut. */
     private final Map<List<Integer>, TestLink> links = new HashMap<>();
-    private final long replaceAfterMillis;
     private int joined;
+    /** Null unless it was started {@link #withGateway}. */
+    private ClusterNode gateway;
 
     /** Starts all of them in {@code directory}. */
     public TestCluster(Path directory) {
@@ -46,37 +58,58 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts all of them, with further settings. */
     TestCluster(Path directory, UnaryOperator<NokvConfig> settings) {
-        this(directory, settings, 0, false);
-    }
-
-    /** Starts all of them; who is silent for so long is replaced. */
-    TestCluster(Path directory, long replaceAfterMillis) {
-        this(directory, config -> config, replaceAfterMillis, false);
+        this(directory, NODES, settings, false);
+        startAll();
     }
 
     /** Starts three nodes whose links can be {@linkplain #cut cut}. */
     static TestCluster withLinks(Path directory) {
-        return new TestCluster(directory, config -> config.withPostgresPort(0), 0, true);
+        return new TestCluster(directory, NODES, config -> config.withPostgresPort(0), true).startAll();
     }
 
-    private TestCluster(Path directory, UnaryOperator<NokvConfig> settings, long replaceAfterMillis, boolean hasLinks) {
+    /** Configures nodes that all name each other, and starts none. */
+    static TestCluster stopped(Path directory, int founders) {
+        return new TestCluster(directory, founders, config -> config, false);
+    }
+
+    /** Starts 3 to 5 stores with three replicas of each region, and a gateway. */
+    public static TestCluster withGateway(Path directory, int stores) {
+        TestCluster cluster = new TestCluster(directory);
+        cluster.leader();
+        cluster.retry(node -> node.setScheduling(SetSchedulingRequest.newBuilder().setReplicas(3).build()));
+        for (int count = NODES; count < stores; count++) {
+            cluster.join(ClusterSection.STORE);
+        }
+        ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
+        cluster.gateway = gateway;
+        Await.value("the gateway to be ready", gateway::describe,
+                node -> node.getLeaderId() != 0 && gateway.namespace().executor().ifOpen() != null);
+        return cluster;
+    }
+
+    private TestCluster(Path directory, int count, UnaryOperator<NokvConfig> settings, boolean hasLinks) {
         this.directory = directory;
-        this.replaceAfterMillis = replaceAfterMillis;
-        for (int number = 1; number <= NODES; number++) {
+        this.ports = new HeldPorts(3 * (count + MOST_JOINED));
+        for (int number = 1; number <= count; number++) {
             int first = 3 * (number - 1);
             members.put(number, "127.0.0.1:" + ports.get(first));
             configs.put(number, settings.apply(
                     NokvConfig.defaults().withPorts(null, ports.get(first + 1), ports.get(first + 2), 0)));
-            for (int from = 1; hasLinks && from <= NODES; from++) {
+            for (int from = 1; hasLinks && from <= count; from++) {
                 if (from != number) {
                     links.put(List.of(from, number), new TestLink(ports.get(first)));
                 }
             }
         }
         founders.putAll(members);
-        founders.keySet().forEach(this::start);
+    }
+
+    /** Starts the founders that do not run. */
+    TestCluster startAll() {
+        founders.keySet().stream().filter(number -> !nodes.containsKey(number)).toList().forEach(this::start);
         // Until then the cluster is as small as those that do.
         nodes.values().forEach(TestCluster::awaitPart);
+        return this;
     }
 
     /** Waits until a founder takes part: without a majority that knows its directory it would not begin to. */
@@ -87,7 +120,7 @@ public final class TestCluster implements AutoCloseable {
     /** A cluster of one node, with the database that a server which worked alone has in {@code database}. */
     TestCluster(Path directory, Path database) {
         this.directory = directory;
-        this.replaceAfterMillis = 0;
+        this.ports = new HeldPorts(3 * (NODES + MOST_JOINED));
         members.put(1, "127.0.0.1:" + ports.get(0));
         founders.putAll(members);
         configs.put(1, NokvConfig.defaults().withPorts(null, ports.get(1), ports.get(2), 0));
@@ -115,7 +148,7 @@ public final class TestCluster implements AutoCloseable {
         addresses.replaceAll((to,
                 direct) -> links.containsKey(List.of(number, to)) ? links.get(List.of(number, to)).address() : direct);
         return configs.get(number)
-                .withCluster(new ClusterSection(number, addresses).replacing(false, replaceAfterMillis));
+                .withCluster(new ClusterSection(number, addresses));
     }
 
     /** Cuts or heals the links between two founders, in both directions. */
@@ -131,7 +164,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Keeps a place for the next one that is to {@link #join}; returns its number. */
     int expectNext() {
-        String address = "127.0.0.1:" + ports.get(3 * (NODES + joined));
+        String address = "127.0.0.1:" + ports.get(3 * (founders.size() + joined));
         return (int) ask(node -> node.join(JoinRequest.newBuilder().setAddress(address).build())).getId();
     }
 
@@ -141,7 +174,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     int join(boolean asSpare) {
-        return join(section -> section.replacing(asSpare, replaceAfterMillis));
+        return join(section -> section.replacing(asSpare, 0));
     }
 
     /** The same with another role. */
@@ -150,7 +183,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private int join(UnaryOperator<ClusterSection> settings) {
-        int first = 3 * (NODES + joined++);
+        int first = 3 * (founders.size() + joined++);
         String address = "127.0.0.1:" + ports.get(first);
         NokvConfig config = NokvConfig.defaults().withPorts(null, ports.get(first + 1), ports.get(first + 2), 0)
                 .withTls(configs.get(1).tls())
@@ -275,6 +308,97 @@ public final class TestCluster implements AutoCloseable {
     public ClusterNode follower() {
         int leader = leader();
         return nodes.entrySet().stream().filter(node -> node.getKey() != leader).findFirst().orElseThrow().getValue();
+    }
+
+    List<Integer> founderIds() {
+        return List.copyOf(founders.keySet());
+    }
+
+    /** Returns the section {@code cluster} of a node's {@code nokv.json}. */
+    String json(int id) {
+        List<String> named = new ArrayList<>();
+        founders.forEach((member, address) -> named.add("\"" + member + "\": \"" + address + "\""));
+        return "{ \"cluster\": { \"node\": " + id + ", \"members\": { " + String.join(", ", named) + " } } }";
+    }
+
+    /** Runs {@code nokv cluster WORDS} at the first node that runs, and repeats it while the root has no leader. */
+    void insist(String words) {
+        String command = "cluster " + words + " --addr " + members.get(nodes.keySet().iterator().next());
+        Await.value(words, () -> CapturedRun.of(command.split(" ", -1)), ended -> ended.code() != ExitCode.UNAVAILABLE)
+                .expect(0);
+    }
+
+    /** Repeats {@link #ask} until it succeeds. */
+    <A> A retry(Function<ClusterNodeBlockingStub, A> call) {
+        return Await.<Optional<A>, RuntimeException>value("the coordinator to answer", () -> {
+            try {
+                return Optional.of(ask(call));
+            } catch (StatusRuntimeException e) {
+                System.out.println("repeating a call after " + e.getStatus());
+                return Optional.empty();
+            }
+        }, Optional::isPresent).orElseThrow();
+    }
+
+    void awaitReady() {
+        Await.until("the nodes to be ready", () -> nodes.values().stream()
+                .allMatch(node -> node.namespace().executor().ifOpen() != null && ClusterChecks.isReady(node)));
+    }
+
+    /** Makes a region start at a directory, and returns its id. */
+    public long split(String mount, String path) {
+        return retry(node -> node.splitMount(
+                SplitMountRequest.newBuilder().setMount(mount).setPath(ByteString.copyFromUtf8(path)).build()))
+                .getRegionId();
+    }
+
+    public List<Region> regions() {
+        return retry(node -> node.listRegions(ListRegionsRequest.newBuilder().setWithoutPaths(true).build()))
+                .getRegionsList();
+    }
+
+    /** Waits until every region has a leader and exactly three replicas, and returns the regions. */
+    List<Region> awaitThreeReplicas() {
+        awaitReady();
+        return Await.value("three replicas of each region", this::regions,
+                all -> !all.isEmpty() && all.stream().allMatch(
+                        region -> region.getMembersCount() == 3
+                                && region.getHealth() == RegionHealth.REGION_HEALTH_HEALTHY));
+    }
+
+    /** Waits until every store has a region, and none has all. */
+    public void awaitSpread() {
+        Await.value("every store to have some regions, and none all", Duration.ofMinutes(3), this::regions,
+                this::isSpread);
+    }
+
+    boolean isSpread(List<Region> all) {
+        return stores().mapToLong(
+                store -> all.stream().filter(region -> region.getMembersList().contains((long) store)).count())
+                .allMatch(count -> count > 0 && count < all.size());
+    }
+
+    private Stream<Integer> stores() {
+        return members.keySet().stream().filter(number -> gateway == null || number != gateway.id());
+    }
+
+    /** Returns where the stores listen for other nodes. */
+    public List<String> storeAddresses() {
+        return stores().map(members::get).toList();
+    }
+
+    public ClusterNode gateway() {
+        return gateway;
+    }
+
+    /** Returns how many calls the nodes have sent to each other to read rows or claim numbers. */
+    long calls() {
+        return running().stream().mapToLong(node -> node.regions().kv().stats().remoteReadsTotal()).sum();
+    }
+
+    /** Returns the gateway's ports for clients, as {@code nokv server} prints them. */
+    public String readyLine() {
+        return "jdbc=" + gateway.jdbcAddress() + " grpc=" + gateway.grpcAddress();
     }
 
     /** The node that serves goes first: without a majority it would wait for one until its lease ends. */

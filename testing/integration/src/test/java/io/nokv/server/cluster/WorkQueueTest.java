@@ -60,11 +60,10 @@ final class WorkQueueTest {
     @Test
     @Tag(Tier.SLOW)
     void aGatewayKeepsItsLocksAcrossAFailOver() throws Exception {
-        try (GatewayCluster cluster = new GatewayCluster(directory, 3)) {
-            TestCluster nodes = cluster.nodes();
-            int leader = nodes.leader();
-            QueueWorkers.requireSharedLocks(urls(cluster.gateway()).getFirst(), urls(nodes.follower()).getLast(),
-                    () -> nodes.stop(leader));
+        try (TestCluster cluster = TestCluster.withGateway(directory, 3)) {
+            int leader = cluster.leader();
+            QueueWorkers.requireSharedLocks(urls(cluster.gateway()).getFirst(), urls(cluster.follower()).getLast(),
+                    () -> cluster.stop(leader));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.nokv.server.process;
 
 import io.nokv.fsmeta.cluster.ShuffledCluster;
-import io.nokv.server.cluster.GatewayCluster;
+import io.nokv.server.cluster.TestCluster;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayMountTest extends ShuffledMountCases {
     @BeforeAll
     static void start(@TempDir Path directory) {
-        GatewayCluster nodes = new GatewayCluster(directory, 5);
+        TestCluster nodes = TestCluster.withGateway(directory, 5);
         use(new ShuffledCluster(nodes.storeAddresses(), nodes.readyLine(), nodes::awaitSpread, nodes::close));
     }
 }

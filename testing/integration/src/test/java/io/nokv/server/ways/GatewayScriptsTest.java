@@ -1,7 +1,7 @@
 package io.nokv.server.ways;
 
 import io.nokv.fsmeta.cluster.ShuffledCluster;
-import io.nokv.server.cluster.GatewayCluster;
+import io.nokv.server.cluster.TestCluster;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 class GatewayScriptsTest extends EveryScriptTest {
     @Override
     ShuffledCluster startCluster(Path in) {
-        GatewayCluster nodes = new GatewayCluster(in, 5);
+        TestCluster nodes = TestCluster.withGateway(in, 5);
         return new ShuffledCluster(nodes.storeAddresses(), nodes.readyLine(), nodes::awaitSpread, nodes::close);
     }
 }
