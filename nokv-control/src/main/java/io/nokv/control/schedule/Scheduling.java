@@ -25,14 +25,15 @@ import org.jspecify.annotations.Nullable;
  * @param mergeAfterMillis how long both must have been unchanged and cool
  * @param maxMoves replicas that one store sends, and receives, at a time
  * @param restoreAfterMillis silence after which the replicas of a store are restored on others
+ * @param splitNeedsIdleCpu whether a region with a replica on every store is split by load only if another store has idle CPU
  */
 public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, int replicas, long splitBytes,
-        long mergeBytes, long mergeAfterMillis, int maxMoves, long restoreAfterMillis) {
+        long mergeBytes, long mergeAfterMillis, int maxMoves, long restoreAfterMillis, boolean splitNeedsIdleCpu) {
     /** In place of a replication factor: every node holds every region. */
     public static final int EVERY_NODE = 0;
     /** The settings of a new cluster. */
     public static final Scheduling DEFAULT = new Scheduling(false, 500, Set.of(), 3, 256L << 20, 32L << 20, 600_000, 4,
-            300_000);
+            300_000, true);
 
     private static final byte[] KEY = {'o'};
     private static final int MIN_REPLICAS = 3;
@@ -108,7 +109,8 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
         Editor editor = new Editor(this);
         edit.accept(editor);
         return new Scheduling(editor.paused, editor.splitAbove, editor.cancelled, editor.replicas, editor.splitBytes,
-                editor.mergeBytes, editor.mergeAfterMillis, editor.maxMoves, editor.restoreAfterMillis);
+                editor.mergeBytes, editor.mergeAfterMillis, editor.maxMoves, editor.restoreAfterMillis,
+                editor.splitNeedsIdleCpu);
     }
 
     /** A mutable copy of the settings, which are validated together afterwards. */
@@ -122,6 +124,7 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
         public long mergeAfterMillis;
         public int maxMoves;
         public long restoreAfterMillis;
+        public boolean splitNeedsIdleCpu;
 
         private Editor(Scheduling from) {
             paused = from.paused;
@@ -133,6 +136,7 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
             mergeAfterMillis = from.mergeAfterMillis;
             maxMoves = from.maxMoves;
             restoreAfterMillis = from.restoreAfterMillis;
+            splitNeedsIdleCpu = from.splitNeedsIdleCpu;
         }
 
         /** Sets the split size, and the merge size to an eighth of it. */
@@ -171,7 +175,7 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
         ByteWriter out = new ByteWriter().u8(paused ? 1 : 0).varint(splitAbove).varint(cancelled.size());
         cancelled.forEach(id -> out.bytes(id.getBytes(UTF_8)));
         return out.varint(replicas).varint(splitBytes).varint(mergeBytes).varint(mergeAfterMillis).varint(maxMoves)
-                .varint(restoreAfterMillis).toBytes();
+                .varint(restoreAfterMillis).u8(splitNeedsIdleCpu ? 1 : 0).toBytes();
     }
 
     public static Scheduling decode(byte[] stored) {
@@ -196,6 +200,10 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
                 settings.maxMoves = in.varint(MAX_MOVES);
                 settings.restoreAfterMillis = in.varint();
             }
+            // Release 0.3.0 neither writes nor reads this byte. It checked for idle CPU only at its default threshold.
+            settings.splitNeedsIdleCpu = in.remaining() > 0
+                    ? in.u8() == 1
+                    : settings.splitAbove == 0 || settings.splitAbove == DEFAULT.splitAbove;
         });
     }
 }

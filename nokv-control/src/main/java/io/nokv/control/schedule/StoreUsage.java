@@ -68,7 +68,7 @@ final class StoreUsage {
     /** Returns whether a split by load can help: the region has more than half of the mean load of a store, and another store could take a part. */
     boolean isWorthSplitting(RegionView region) {
         return active.size() > 1 && 2 * region.load() * active.size() > totalLoad
-                && (view.scheduling().splitAbove() != Scheduling.DEFAULT.splitAbove()
+                && (!view.scheduling().splitNeedsIdleCpu()
                         || active.stream().anyMatch(store -> canRelieve(store, region)));
     }
 

@@ -6,7 +6,8 @@
  * <pre>
  * row in family LOCAL of the root
  * 'o'   u8:paused varint:splitAbove varint:count bytes:cancelled*
- *       [varint:replicas varint:splitBytes varint:mergeBytes varint:mergeAfterMillis varint:maxMoves varint:restoreAfterMillis]
+ *       [varint:replicas varint:splitBytes varint:mergeBytes varint:mergeAfterMillis varint:maxMoves varint:restoreAfterMillis
+ *       [u8:splitNeedsIdleCpu]]
  * </pre>
  */
 package io.nokv.control.schedule;

@@ -11,6 +11,7 @@ import io.nokv.control.regions.Replicas;
 import io.nokv.control.schedule.StoreView.Liveness;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -91,12 +92,24 @@ class RegionSchedulerTest {
         cluster.cpu(3, new IdleCpu(2_000, 1_399, 2_000));
         assertFalse(splitsByLoad(cluster));
 
-        cluster.set(settings -> settings.splitAbove = 1_000);
+        cluster.set(settings -> settings.splitAbove = Scheduling.DEFAULT.splitAbove() + 1);
+        assertFalse(splitsByLoad(cluster));
+        cluster.set(settings -> settings.splitNeedsIdleCpu = false);
         assertTrue(splitsByLoad(cluster));
-        cluster.set(settings -> settings.splitAbove = Scheduling.DEFAULT.splitAbove());
+        cluster.set(settings -> settings.splitNeedsIdleCpu = true);
         cluster.store(4, State.ACTIVE, Liveness.UP);
         cluster.cpu(4, new IdleCpu(2_000, 0, 0));
         assertTrue(splitsByLoad(cluster));
+    }
+
+    @Test
+    void settingsOfRelease030KeepTheirRuleForIdleCpu() {
+        for (int threshold : List.of(500, 501)) {
+            Scheduling stored = Scheduling.DEFAULT.with(settings -> settings.splitAbove = threshold);
+            byte[] row = stored.encode();
+            assertEquals(stored, Scheduling.decode(row));
+            assertEquals(threshold == 500, Scheduling.decode(Arrays.copyOf(row, row.length - 1)).splitNeedsIdleCpu());
+        }
     }
 
     private static boolean splitsByLoad(ModelCluster cluster) {

@@ -145,6 +145,10 @@ final class RegionCommands {
                 + "count as one commit. 0 disables splits by load. Default for a new cluster: 500.")
         private Integer splitAbove;
 
+        @Option(names = "--split-needs-idle-cpu", paramLabel = "BOOLEAN", arity = "1", description = "Whether a region with a replica on every node is split by load only if another node has "
+                + "idle CPU: true or false. Default for a new cluster: true.")
+        private Boolean splitNeedsIdleCpu;
+
         @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "The replication factor: 3 to 7, or all.")
         private Integer replicas;
 
@@ -179,6 +183,11 @@ final class RegionCommands {
                 ask(node -> node.setScheduling(request));
             }
             ListOperatorsResponse all = ask(node -> node.listOperators(ListOperatorsRequest.getDefaultInstance()));
+            if (splitNeedsIdleCpu != null && !all.hasSplitNeedsIdleCpu()) {
+                throw new CommandFailure(ExitCode.FAILED,
+                        "--split-needs-idle-cpu was not applied, because the cluster's "
+                                + "leader runs an earlier release; repeat the command when all nodes are upgraded");
+            }
             Table table = new Table("operator", "state", "since", "what");
             all.getOperatorsList().forEach(one -> table.row(one.getId(), one.getState(),
                     Instant.ofEpochSecond(one.getSinceMillis() / 1_000).toString(), one.getWhat()));
@@ -192,7 +201,8 @@ final class RegionCommands {
                         + " --region-size " + Units.showBytes(all.getRegionBytes()).replace(" ", "") + " --merge-after "
                         + Units.showMillis(all.getMergeAfterMillis()).replace(" ", "") + " --max-moves "
                         + all.getMaxMoves() + " --restore-after "
-                        + Units.showMillis(all.getRestoreAfterMillis()).replace(" ", ""));
+                        + Units.showMillis(all.getRestoreAfterMillis()).replace(" ", "")
+                        + (all.hasSplitNeedsIdleCpu() ? " --split-needs-idle-cpu " + all.getSplitNeedsIdleCpu() : ""));
             }
             return ExitCode.OK;
         }
@@ -204,6 +214,7 @@ final class RegionCommands {
                 request.setPaused(pause);
             }
             Optional.ofNullable(splitAbove).ifPresent(request::setSplitAbove);
+            Optional.ofNullable(splitNeedsIdleCpu).ifPresent(request::setSplitNeedsIdleCpu);
             Optional.ofNullable(replicas).ifPresent(request::setReplicas);
             Optional.ofNullable(regionBytes).ifPresent(request::setRegionBytes);
             Optional.ofNullable(mergeAfterMillis).ifPresent(request::setMergeAfterMillis);

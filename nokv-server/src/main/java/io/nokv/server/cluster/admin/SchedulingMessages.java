@@ -21,7 +21,8 @@ final class SchedulingMessages {
         ListOperatorsResponse.Builder all = ListOperatorsResponse.newBuilder().setPaused(settings.paused())
                 .setSplitAbove(settings.splitAbove()).setReplicas(settings.replicas())
                 .setRegionBytes(settings.splitBytes()).setMergeAfterMillis(settings.mergeAfterMillis())
-                .setMaxMoves(settings.maxMoves()).setRestoreAfterMillis(settings.restoreAfterMillis());
+                .setMaxMoves(settings.maxMoves()).setRestoreAfterMillis(settings.restoreAfterMillis())
+                .setSplitNeedsIdleCpu(settings.splitNeedsIdleCpu());
         for (OperatorBoard.Entry entry : coordinator.operators()) {
             all.addOperatorsBuilder().setId(entry.operator().id()).setNode(entry.store())
                     .setState(entry.state().name().toLowerCase(Locale.ROOT)).setSinceMillis(entry.sinceMillis())
@@ -48,6 +49,9 @@ final class SchedulingMessages {
                 settings.regionBytes(request.getRegionBytes());
             }
             settings.splitAbove = request.hasSplitAbove() ? request.getSplitAbove() : before.splitAbove();
+            settings.splitNeedsIdleCpu = request.hasSplitNeedsIdleCpu()
+                    ? request.getSplitNeedsIdleCpu()
+                    : before.splitNeedsIdleCpu();
             settings.replicas = request.hasReplicas() ? request.getReplicas() : before.replicas();
             settings.maxMoves = request.hasMaxMoves() ? request.getMaxMoves() : before.maxMoves();
             settings.mergeAfterMillis = request.hasMergeAfterMillis()

@@ -409,7 +409,7 @@ class RegionsTest {
 
     @Test
     void aHotRegionIsSplitUnlessPeopleObject() {
-        command("cluster", "operators", "--pause", "--split-above", "1").expect(0);
+        command("cluster", "operators", "--pause", "--split-above", "1", "--split-needs-idle-cpu", "false").expect(0);
         changeTwoMountsUntilTheSplitIs("paused");
         command("cluster", "operators", "--resume", "--cancel", "split-hot-region:1").expect(0);
         changeTwoMountsUntilTheSplitIs("cancelled");
