@@ -3,6 +3,9 @@
  * more: every rule of the namespace is in {@link io.nokv.fsmeta.api.Namespace}, every translation in
  * {@link io.nokv.fsmeta.grpc.wire}.
  *
+ * <p>{@code ChangeCalls} decodes a create into a mutation, and calls the namespace that {@code io.nokv.fsmeta.access} has made for the caller. A create
+ * that another node has forwarded arrives through {@link io.nokv.fsmeta.grpc.PassedCalls}, and continues in {@code io.nokv.fsmeta.exec}.
+ *
  * <pre>
  *   Netty event loop                     virtual threads; platform threads for hundreds of items
  *   ----------------                     --------------------------------------------------------

@@ -3,6 +3,8 @@
  * {@link io.nokv.kv.replica.ReplicatedEngine}, which the leader of a region uses in place of an engine of its own, and at
  * {@link io.nokv.kv.replica.WriteApplier}, which every replica of the region runs.
  *
+ * <p>The batch of a commit is proposed to {@code io.nokv.raft.store} as one command. The commit succeeds when the leader has applied that command.
+ *
  * <p>The leader evaluates; replicas apply what it wrote, as bytes. A leader begins by taking a new fencing token. From then on the region
  * takes the batches of this token alone, in their order and without gaps, so whatever a former leader still sends changes nothing.
  *

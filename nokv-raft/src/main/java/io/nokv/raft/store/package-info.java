@@ -3,6 +3,10 @@
  * others are the ports {@link io.nokv.raft.store.Applier}, {@link io.nokv.raft.store.ApplyObserver}, {@link
  * io.nokv.raft.store.SnapshotTransfer} and {@link io.nokv.raft.store.Ids}.
  *
+ * <p>A command enters at {@link io.nokv.raft.store.RaftStore#propose}. Its region's event loop ({@code replica}) passes it to {@code io.nokv.raft.core}.
+ * The entry is appended to the log by {@code io.nokv.raft.storage}, and sent to the followers by {@code io.nokv.raft.transport}. Once a majority has it
+ * on disk, {@code apply} turns it into a batch on every replica, and writes that to {@code io.nokv.lsm}.
+ *
  * <p>This package is the public API. The subpackages implement it, each using only those before it: {@code state}, {@code replica},
  * {@code apply}, then {@code install} and {@code topology}, and {@code host}.
  *
