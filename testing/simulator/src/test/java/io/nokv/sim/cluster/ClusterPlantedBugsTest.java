@@ -1,25 +1,34 @@
 package io.nokv.sim.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.sim.Seeds;
 import io.nokv.sim.cluster.ClusterStory.Scenario;
-import io.nokv.sim.world.SimulationFailure;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the checks: each planted bug must break the expected rule within a bounded number of seeds. {@code -Dnokv.sim.bug=REGEX} selects bugs. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class ClusterPlantedBugsTest {
     private static final int MAX_SEEDS = Integer.getInteger("nokv.sim.seeds", 500);
 
+    /** The bugs that almost every seed reveals: in the commit protocol, in reads, in caches and in replication. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            RUNNING_MEANS_ROLLED_BACK;     KEYS; the finality of reads|durability
+            READERS_PASS_LOCKS;            KEYS; the finality of reads
+            MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
+            GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
+            """)
+    void isFoundQuickly(PlantedBug bug, Scenario scenario, String rules) {
+        requireFound("isFoundQuickly", bug, scenario, rules);
+    }
+
+    @Tag(Tier.SLOW)
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             STALE_ROUTES_ARE_SERVED;       KEYS; the finality of reads|a complete change log
@@ -27,10 +36,7 @@ class ClusterPlantedBugsTest {
             TIMESTAMP_BEFORE_PREWRITE;     KEYS; the finality of reads|durability|isolation
             READS_WITHOUT_LEASE;           KEYS; the finality of reads|the order of timestamps|a complete change log
             STATUS_DOES_NOT_WAIT;          KEYS; the finality of reads|the version of a backup|a complete list of changed keys
-            RUNNING_MEANS_ROLLED_BACK;     KEYS; the finality of reads|durability
-            READERS_PASS_LOCKS;            KEYS; the finality of reads
             DECISIONS_ARE_STALE;           KEYS; the finality of reads
-            MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
             ALLOWANCES_ARE_UNBOUNDED;      NAMESPACE; the limit of a quota
             SHARED_BLOBS_COUNT_ONCE;       CONTENTS; the lifetime of blobs
             BLOBS_IGNORE_THE_RETENTION;    CONTENTS; the lifetime of blobs
@@ -41,35 +47,22 @@ class ClusterPlantedBugsTest {
             REGIONS_EXPORT_THEIR_PRESENT;  KEYS; the version of a backup
             MOVES_REMOVE_FIRST;            NAMESPACE; the completeness of voters
             EMPTY_STORES_VOTE;             MEMBERS; state-machine safety|election safety|committed entries stay
-            GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
             FORMER_LEADERS_ARE_NOT_FENCED; KEYS; the finality of a failure|the finality of reads|isolation
             ANSWERS_BEFORE_APPLIED;        KEYS; the finality of reads|durability|isolation
             """)
     void isFound(PlantedBug bug, Scenario scenario, String rules) {
+        requireFound("isFound", bug, scenario, rules);
+    }
+
+    private static void requireFound(String method, PlantedBug bug, Scenario scenario, String rules) {
         String only = System.getProperty("nokv.sim.bug");
         assumeTrue(only == null || bug.name().matches(only));
-        int[] runs = {0};
-        boolean[] found = {false};
-        Seeds.run(ClusterPlantedBugsTest.class, "isFound", MAX_SEEDS, (seed, replay) -> {
-            if (!found[0]) {
-                runs[0]++;
-                try {
-                    new ClusterStory(new World(seed, replay), scenario, bug, null).run();
-                } catch (SimulationFailure failure) {
-                    // A rule that is checked inside a store stops a region first, and is then among the causes.
-                    String verdict = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                            .map(cause -> String.valueOf(cause.getMessage()).lines().findFirst().orElse(""))
-                            .filter(line -> line.contains("broken")).findFirst().orElse(failure.getMessage());
-                    found[0] = verdict.matches(".*((" + rules + ") is broken|invariant broken: (" + rules + ")).*");
-                    System.out.println(
-                            bug + " in run " + runs[0] + ": " + verdict.substring(0, Math.min(200, verdict.length())));
-                }
-            }
-        });
-        assertTrue(found[0], bug + " is not found in " + runs[0] + " runs");
+        BugSearch.requireFound(ClusterPlantedBugsTest.class, method, bug, rules, MAX_SEEDS,
+                (seed, replay) -> new ClusterStory(new World(seed, replay), scenario, bug, null).run());
     }
 
     /** Without this, the stalls alone could account for finding FORMER_LEADERS_ARE_NOT_FENCED. */
+    @Tag(Tier.SLOW)
     @Test
     void stalledProposalsAloneBreakNoRule() {
         Seeds.run(ClusterPlantedBugsTest.class, "stalledProposalsAloneBreakNoRule", Tier.size(1, 5),
