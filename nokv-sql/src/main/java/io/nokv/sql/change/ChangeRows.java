@@ -34,6 +34,17 @@ final class ChangeRows {
         this.rows = rows;
         this.selected = selected;
         this.execution = execution;
+        change.given().stream().filter(column -> column.startsWith(Change.UNCHANGED))
+                .forEach(column -> requireUnchanged(change, column));
+    }
+
+    private void requireUnchanged(Change change, String check) {
+        forEach((row, _) -> {
+            if (!Boolean.TRUE.equals(given(row, check))) {
+                throw SqlState.NOT_PERMITTED.failure("column " + check.substring(Change.UNCHANGED.length()) + " of "
+                        + change.tableName() + " cannot be changed");
+            }
+        });
     }
 
     /** Passes each row with its number to {@code action}. Fails if the statement is cancelled or times out. */

@@ -9,43 +9,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.api.SqlFailure;
 import java.nio.charset.UnsupportedCharsetException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import org.apache.calcite.runtime.CalciteContextException;
 import org.apache.calcite.runtime.CalciteException;
+import org.apache.calcite.sql.validate.SqlValidatorException;
+import org.jspecify.annotations.Nullable;
 
 /** Turns whatever a statement ran into into one {@link SqlFailure}. */
 public final class SqlErrors {
     private static final System.Logger LOG = System.getLogger("io.nokv.sql");
-
-    /** Validator messages, by their fixed English parts, and what they mean. First match wins. */
-    private static final Object[][] MEANINGS = {{"Object '.*' not found", SqlState.UNDEFINED_TABLE},
-            {"Table '.*' not found", SqlState.UNDEFINED_TABLE},
-            {"Column '.*' not found", SqlState.UNDEFINED_COLUMN},
-            {"Unknown (?:identifier|datatype name)", SqlState.UNDEFINED_OBJECT},
-            {"Unknown field", SqlState.UNDEFINED_COLUMN}, {"Unknown target column", SqlState.UNDEFINED_COLUMN},
-            {"Column '.*' is ambiguous", SqlState.AMBIGUOUS_COLUMN},
-            {"is assigned more than once|Duplicate (?:column|name)", SqlState.DUPLICATE_COLUMN},
-            {"No match found for function signature", SqlState.UNDEFINED_FUNCTION},
-            {"not supported for dialect|Invalid number of arguments to function", SqlState.UNDEFINED_FUNCTION},
-            {"Illegal use of dynamic parameter", SqlState.INDETERMINATE_PARAMETER},
-            {"is not being grouped|Aggregate expression|Aggregate expressions|must not contain aggregate|illegal in",
-                    SqlState.GROUPING_ERROR},
-            {"Illegal (?:TIMESTAMP|DATE|TIME|INTERVAL) literal", SqlState.INVALID_DATETIME},
-            {"out of range|overflow", SqlState.NUMERIC_OUT_OF_RANGE},
-            {"Cannot apply|cannot be cast|Cast function cannot convert|not comparable|Illegal mixing of types"
-                    + "|Cannot assign|Type mismatch|Operands .* not comparable|must have compatible types",
-                    SqlState.DATATYPE_MISMATCH},
-            {"is not a temporal table", SqlState.NOT_SUPPORTED},
-            // Calcite's messages for SQL that it can parse but not run.
-            {"[Uu]nsupported|not supported|not implemented", SqlState.NOT_SUPPORTED},
-            {"does not allow NULLs", SqlState.NOT_NULL_VIOLATION}};
-    private static final Pattern[] PATTERNS = new Pattern[MEANINGS.length];
-
-    static {
-        for (int i = 0; i < MEANINGS.length; i++) {
-            PATTERNS[i] = Pattern.compile((String) MEANINGS[i][0]);
-        }
-    }
 
     private SqlErrors() {}
 
@@ -65,6 +36,22 @@ public final class SqlErrors {
      * @throws WaitFree.WouldWait when that is {@code failure}: the event loop that tried the statement must see it
      */
     public static SqlFailure of(Throwable failure) {
+        return known(failure) instanceof SqlFailure known
+                ? known
+                : SqlState.INTERNAL.failure("internal error" + logged("internal error while executing a statement", failure), failure);
+    }
+
+    /**
+     * Works like {@link #of}, for a failure of the planner. Calcite throws plain exceptions and assertions for statements that it cannot handle. Nothing
+     * has run yet, so these are logged and reported as an unsupported statement.
+     */
+    public static SqlFailure ofPlanning(Throwable failure) {
+        return known(failure) instanceof SqlFailure known
+                ? known
+                : SqlState.NOT_SUPPORTED.failure("the planner does not support this form of statement" + logged("a statement could not be planned", failure), failure);
+    }
+
+    private static @Nullable SqlFailure known(Throwable failure) {
         if (failure instanceof WaitFree.WouldWait retry) {
             throw retry;
         }
@@ -106,8 +93,11 @@ public final class SqlErrors {
                                             + " to the outer GROUP BY",
                                     unchecked);
                 }
+                case SqlValidatorException calcite -> {
+                    return ofCalcite(calcite);
+                }
                 case CalciteException calcite -> {
-                    return SqlState.SYNTAX_ERROR.failure(firstLine(calcite.getMessage()), calcite);
+                    return ofCalcite(calcite);
                 }
                 default -> {
                 }
@@ -117,9 +107,7 @@ public final class SqlErrors {
             LOG.log(System.Logger.Level.ERROR, "out of memory", failure);
             return SqlState.OUT_OF_MEMORY.failure("out of memory", failure);
         }
-        return SqlState.INTERNAL.failure(
-                "internal error" + logged("internal error while executing a statement", failure),
-                failure);
+        return null;
     }
 
     /** Numbers failures, so that what a client sees is found in the log of this process. */
@@ -147,25 +135,17 @@ public final class SqlErrors {
         if (cause instanceof SqlFailure known) {
             return known.at(validation.getPosLine(), validation.getPosColumn());
         }
-        String message = firstLine(cause == null || cause.getMessage() == null
-                ? validation.getMessage()
-                : cause.getMessage());
-        SqlState state = SqlState.SYNTAX_ERROR;
-        for (int i = 0; i < PATTERNS.length; i++) {
-            if (PATTERNS[i].matcher(message).find()) {
-                state = (SqlState) MEANINGS[i][1];
-                break;
-            }
-        }
-        return state.failure(message, validation).at(validation.getPosLine(), validation.getPosColumn());
+        return ofCalcite(cause == null ? validation : cause).at(validation.getPosLine(), validation.getPosColumn());
     }
 
-    private static String firstLine(String message) {
-        if (message == null) {
-            return "invalid statement";
-        }
-        int end = message.indexOf('\n');
-        String line = end < 0 ? message : message.substring(0, end).stripTrailing();
-        return line.replace("org.apache.calcite.", "");
+    /** Calcite's own text goes only to the log. */
+    private static SqlFailure ofCalcite(Throwable error) {
+        CalciteMessages.Translation known = CalciteMessages.translate(String.valueOf(error.getMessage()));
+        return known != null
+                ? known.state().failure(known.message(), error)
+                : SqlState.NOT_SUPPORTED.failure("this construct is invalid or not supported here"
+                        + logged("a validation error has no translation", error), error);
     }
+
+    
 }

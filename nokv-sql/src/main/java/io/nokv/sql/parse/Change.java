@@ -28,6 +28,9 @@ public record Change(Verb verb, NamespaceTable table, TempTable temporary, List<
      * @param offset the index of its first given column in the rows of the query
      */
     public record Action(Change change, int offset) {}
+    /** The prefix of a given column that is read-only. In place of its new value, the query returns whether that value equals the present one. */
+    public static final String UNCHANGED = "=";
+
     public enum Verb {
         INSERT, UPDATE, DELETE, MERGE
     }

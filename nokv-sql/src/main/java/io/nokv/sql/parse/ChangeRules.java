@@ -12,6 +12,10 @@ final class ChangeRules {
     private static final Set<String> ATTRIBUTES = Set.of("size", "mode", "uid", "gid", "atime", "mtime", "ctime",
             "atime_ns", "mtime_ns", "ctime_ns");
 
+    /** The tables whose UPDATE may consist only of read-only columns with their present values. */
+    static final Set<NamespaceTable> OF_INODES = Set.of(NamespaceTable.FILES, NamespaceTable.ENTRIES,
+            NamespaceTable.DENTRIES, NamespaceTable.INODES);
+
     private ChangeRules() {}
 
     /** Returns the columns that identify the object behind a row. */
@@ -81,8 +85,8 @@ final class ChangeRules {
         }
     }
 
-    static void requireUpdatable(NamespaceTable table, TableColumn column, SqlNode target) {
-        boolean allowed = switch (table) {
+    static boolean isUpdatable(NamespaceTable table, TableColumn column) {
+        return switch (table) {
             case MOUNTS -> column.name().equals("state");
             case DENTRIES -> Set.of("parent", "name").contains(column.name());
             case ENTRIES -> ATTRIBUTES.contains(column.name()) || Set.of("parent", "name").contains(column.name());
@@ -93,9 +97,6 @@ final class ChangeRules {
             case XATTRS -> Set.of("value", "text").contains(column.name());
             case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, CONTENTS, EXTENTS -> false;
         };
-        if (!allowed) {
-            throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
-                    + " cannot be changed", target);
-        }
+        
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
@@ -73,7 +74,7 @@ final class ChangeTarget {
             throw SqlState.NOT_PERMITTED
                     .failure("the views in schema " + schema + " are read-only and cannot be changed", written);
         }
-        throw SqlState.UNDEFINED_TABLE.failure("Object '" + name + "' not found", written);
+        throw SqlState.UNDEFINED_TABLE.failure("relation \"" + name + "\" does not exist", written);
     }
 
     /** Returns null for a temporary table. */
@@ -152,12 +153,19 @@ final class ChangeTarget {
         return columns;
     }
 
+    /** Returns the columns that an UPDATE sets. Object mappers also assign read-only columns, which become {@linkplain Change#UNCHANGED checks}. */
     List<TableColumn> updated(SqlNodeList list) {
         List<TableColumn> columns = named(list);
-        if (table != null) {
-            columns.forEach(column -> ChangeRules.requireUpdatable(table, column, written));
+        if (table == null) {
+            return columns;
         }
-        return columns;
+        if (columns.stream().noneMatch(column -> ChangeRules.isUpdatable(table, column)) && !ChangeRules.OF_INODES.contains(table)) {
+            throw SqlState.NOT_PERMITTED.failure("column " + columns.getFirst().name() + " of " + tableName()
+                    + " cannot be changed", written);
+        }
+        return columns.stream().map(column -> ChangeRules.isUpdatable(table, column)
+                ? column
+                : TableColumn.of(Change.UNCHANGED + column.name(), Column.Type.BOOLEAN, 0, 0, false)).toList();
     }
 
     private List<TableColumn> named(SqlNodeList list) {
@@ -166,7 +174,7 @@ final class ChangeTarget {
             String column = ((SqlIdentifier) node).names.getLast();
             TableColumn found = columns().stream().filter(each -> each.name().equalsIgnoreCase(column)).findFirst()
                     .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.failure(
-                            "Column '" + column + "' not found in table '" + tableName() + "'", node));
+                            "column \"" + column + "\" of relation \"" + tableName() + "\" does not exist", node));
             if (columns.contains(found)) {
                 throw SqlState.DUPLICATE_COLUMN
                         .failure("column " + column + " is assigned more than once", node);
@@ -203,7 +211,13 @@ final class ChangeTarget {
 
     /** Returns the value of an UPDATE, or the column's default in place of the keyword DEFAULT. */
     SqlNode value(SqlNode value, TableColumn column) {
-        return value(value, column, false);
+        if (table == null || !column.name().startsWith(Change.UNCHANGED)) {
+            return value(value, column, false);
+        }
+        TableColumn readOnly = columns().stream().filter(each -> column.name().equals(Change.UNCHANGED + each.name()))
+                .findFirst().orElseThrow();
+        return SqlStdOperatorTable.IS_NOT_DISTINCT_FROM.createCall(value.getParserPosition(), column(readOnly.name()),
+                TreeRewriter.cast(value(value, readOnly, false), readOnly));
     }
 
     private SqlNode value(SqlNode value, TableColumn column, boolean inserts) {

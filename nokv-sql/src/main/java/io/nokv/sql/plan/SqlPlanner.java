@@ -118,7 +118,7 @@ public final class SqlPlanner {
             warm = true;
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
-            throw SqlErrors.of(e);
+            throw SqlErrors.ofPlanning(e);
         }
     }
 
@@ -128,7 +128,7 @@ public final class SqlPlanner {
             Deadline deadline = new Deadline(cancelled);
             LargeStack.call(() -> parse(sql, deadline, memory));
         } catch (Exception | StackOverflowError | AssertionError e) {
-            throw SqlErrors.of(e);
+            throw SqlErrors.ofPlanning(e);
         }
     }
 

@@ -157,4 +157,30 @@ final class CompoundChangesTest {
         sql.update("COMMIT");
         assertEquals(40_006L, sql.value("SELECT sum(size) FROM files"));
     }
+
+    @Test
+    void aReadOnlyColumnCanBeAssignedItsPresentValue() {
+        sql.update("INSERT INTO files (path, target) VALUES ('/a/link', 'x')");
+        for (List<Object> row : sql.rows("SELECT type, inode, depth, target, size, mode, name, path FROM files")) {
+            assertEquals(1, sql.update("UPDATE files SET uid = 5, type = ?, inode = ?, depth = ?, target = ?, size = ?,"
+                    + " mode = ?, name = ? WHERE path = ?", row.toArray()));
+        }
+        assertEquals(6, sql.update("UPDATE inodes SET size = size, link_count = link_count WHERE uid = 5"));
+        String upsert = "INSERT INTO files (path, type) VALUES (?, 'FILE') ON CONFLICT (path) DO UPDATE SET type = excluded.type";
+        String merge = "MERGE INTO files USING (VALUES (1)) s ON path = ? WHEN MATCHED THEN UPDATE SET type = 'FILE'";
+        for (String change : List.of(upsert, merge, "UPDATE files SET type = 'FILE', gid = 1 WHERE path = ?")) {
+            assertEquals(1, sql.update(change, "/a/x"), change);
+            assertEquals("42501", sql.state(change, "/a"), change);
+        }
+        
+        assertUnchanged();
+    }
+
+    @Test
+    void aSequenceHasNoGapsAfterAnOperatorRestartsOnDisk() {
+        sql.update("CREATE TEMP TABLE s (id serial, v int)");
+        assertEquals(150, sql.update("INSERT INTO s VALUES (DEFAULT, 0)" + ", (DEFAULT, 0)".repeat(149)));
+        assertEquals(List.of("151|850"), sql.lines("SELECT min(n), max(n) FROM (SELECT nextval('s_id_seq') AS n,"
+                + " repeat('x', 100000) || i AS wide FROM generate_series(1, 700) i ORDER BY 2, 1 OFFSET 0) s WHERE wide > ''"));
+    }
 }

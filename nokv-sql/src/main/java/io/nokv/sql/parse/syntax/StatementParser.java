@@ -189,7 +189,7 @@ public final class StatementParser {
         List<String> names = in.tableName().names;
         String schema = names.size() == 1 ? Catalog.SCHEMA : names.getFirst();
         if (names.size() > 2 || !Catalog.has(schema, names.getLast())) {
-            throw SqlState.UNDEFINED_TABLE.failure("Object '" + names.getLast() + "' not found");
+            throw SqlState.UNDEFINED_TABLE.failure("relation \"" + names.getLast() + "\" does not exist");
         }
         return parse("SELECT column_name, data_type, character_maximum_length, is_nullable"
                 + " FROM information_schema.columns WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
