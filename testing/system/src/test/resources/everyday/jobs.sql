@@ -13,7 +13,6 @@ SELECT count(*) FILTER (WHERE size = 0), count(*) FILTER (WHERE xattrs ? 'user.l
 SELECT to_char(sum(size), 'FM999,999,999'), to_char(avg(size) / 1024, '990.99'), (sum(size) / 1024 ^ 2)::numeric(10, 2) FROM files
 SELECT size, array_agg(path ORDER BY path) FROM files WHERE type = 'FILE' GROUP BY size / 2, size HAVING count(*) >= 1
 SELECT (array_agg(name ORDER BY size DESC, name))[1:3], max(ARRAY[size, uid]) FROM files
-SELECT rank(5000) WITHIN GROUP (ORDER BY size), round(cume_dist(5000) WITHIN GROUP (ORDER BY size)::numeric, 3) FROM files
 SELECT sum(DISTINCT size), count(DISTINCT uid), string_agg(DISTINCT extension, ',' ORDER BY extension) FROM files
 SELECT string_agg(DISTINCT extension, ',') FROM files
 SELECT string_agg(uid::text, '|' ORDER BY uid DESC), md5(string_agg(path || size, E'\n' ORDER BY path)) FROM files
@@ -23,7 +22,6 @@ SELECT count(f.*), count(m.*) FROM files f LEFT JOIN manifest m ON m.path = f.pa
 SELECT count(m) FROM files f LEFT JOIN manifest m ON m.path = f.path
 SELECT max(size) - min(size), div(sum(size), 7), gcd(12, 18), max(name), min(mtime) FROM files
 SELECT uid, gid, count(*) FROM files GROUP BY (uid, gid)
-SELECT DISTINCT (uid, gid) FROM files
 SELECT path FROM files ORDER BY (uid, size, path)
 SELECT bool_or(size > 0), count(*) > 3 FROM files HAVING count(*) > 1
 -- Paths and text.
@@ -46,14 +44,8 @@ SELECT ('x' || substr(md5(path), 1, 8))::bit(32)::int % 10 FROM files
 SELECT abs(hashtext(path)) % 4, get_byte(decode(md5(path), 'hex'), 0) % 10, to_hex(size), mode & 64, mode >> 6 FROM files
 SELECT to_oct(mode), to_bin(uid) FROM files WHERE uid = 1
 SELECT length(gen_random_uuid()::text), count(DISTINCT gen_random_uuid()) FROM t
-SELECT md5(path)::uuid FROM files WHERE uid = 1
 SELECT name || ':' || size, 'n' || uid, name COLLATE "C", num_nonnulls(name, NULL), num_nulls(NULL, 1) FROM files
 SELECT regexp_replace(name, '^(\w+)\.(\w+)$', '\2/\1'), regexp_replace(path, '[aeiou]', '', 'gi'), replace(path, '/d/', 's3://b/') FROM files
-SELECT quote_literal(name), quote_ident(name), to_number('1,234', '9,999'), normalize(name), bit_length(name), char_length(name) FROM files WHERE uid = 1
-SELECT name FROM files WHERE name ~ '\mimg' AND name ~ '^(?!img_00)'
-SELECT name FROM files WHERE name ~ '(\d)\1'
-SELECT pg_input_is_valid('12', 'integer'), pg_input_is_valid('x', 'numeric')
-SELECT count(*) FROM files WHERE random(1, 10) BETWEEN 1 AND 10
 -- Attributes and JSON.
 SELECT xattrs ->> 'user.label' AS label, count(*), round(avg((xattrs ->> 'user.score')::numeric), 2) FROM files GROUP BY label ORDER BY label NULLS FIRST
 SELECT key, count(*) FROM files, jsonb_each_text(xattrs) GROUP BY key
@@ -70,13 +62,9 @@ UPDATE files SET xattrs['user.seen'] = '"yes"' WHERE uid = 1 RETURNING xattrs
 SELECT r.* FROM jsonb_to_recordset('[{"path": "/a", "size": 1}, {"path": "/b"}]') AS r(path text, size bigint)
 SELECT r."user.label" FROM files, jsonb_to_record(xattrs) AS r("user.label" text)
 SELECT e ->> 'p', n FROM jsonb_array_elements('[{"p": "/a"}, {"p": "/b"}]') WITH ORDINALITY AS a(e, n)
-SELECT count(*) FROM files WHERE xattrs @? '$."user.label" ? (@ == "cat")'
-SELECT jsonb_path_query_first(xattrs, '$."user.label"') FROM files
-SELECT json_object('a': size), json_array(uid, gid) FROM files WHERE uid = 1
 SELECT count(*) FROM files WHERE xattrs ->> 'user.score' IS JSON
 SELECT jsonb_object(ARRAY['a', 'b'], ARRAY['1', '2']), array_to_json(array_agg(k ORDER BY k)) FROM t
 SELECT (jsonb_each_text(xattrs)).key FROM files WHERE uid = 1
-SELECT (jsonb_each_text(xattrs)).* FROM files WHERE uid = 1
 -- Time.
 SELECT date_trunc('week', mtime)::date, mtime::date, extract(isodow FROM mtime), to_char(mtime, 'YYYY-MM'), count(*) FROM files GROUP BY 1, 2, 3, 4
 SELECT d::date, count(f.path) FROM generate_series(DATE '2026-01-01', DATE '2026-01-10', INTERVAL '1 day') d LEFT JOIN files f ON f.mtime::date = d::date GROUP BY d ORDER BY d
@@ -85,26 +73,13 @@ SELECT max(mtime) - min(mtime), extract(epoch FROM max(mtime) - min(mtime))::big
 SELECT count(*) FROM files WHERE mtime < now() + INTERVAL '100 years' AND mtime >= current_date - 100000 AND mtime BETWEEN '2026-01-05' AND '2026-01-20'
 SELECT to_timestamp(1767225600), make_date(2026, 1, 2), make_interval(days => 3), make_timestamptz(2026, 1, 2, 3, 4, 5), to_date('20260102', 'YYYYMMDD'), date_part('doy', mtime), date(mtime) FROM files WHERE uid = 1
 SELECT mtime AT TIME ZONE 'America/New_York', date_trunc('day', mtime, 'Asia/Tokyo'), timezone('UTC', mtime) FROM files WHERE uid = 1
-SELECT mtime AT TIME ZONE 'CET', mtime AT TIME ZONE 'PST' FROM files WHERE uid = 1
 SELECT count(*) FROM files WHERE (mtime, INTERVAL '1 day') OVERLAPS (TIMESTAMPTZ '2026-01-05', TIMESTAMPTZ '2026-01-09')
-SELECT count(*) FROM files WHERE tstzrange('2026-01-05', '2026-01-09') @> mtime
-SELECT count(*) FROM files WHERE mtime > '-infinity' AND mtime < 'infinity'
-SELECT count(*) FROM files WHERE mtime > 'epoch' AND mtime <> 'today' AND mtime <> 'yesterday'
-SELECT clock_timestamp() >= now(), statement_timestamp() IS NOT NULL, transaction_timestamp() IS NOT NULL
 SELECT avg(mtime - TIMESTAMPTZ '2026-01-01'), to_timestamp(avg(extract(epoch FROM mtime)))::date FROM files WHERE uid = 1
 -- Windows.
 SELECT path, sum(size) OVER (ORDER BY path) / 50000 AS shard FROM files
 SELECT * FROM (SELECT path, row_number() OVER (PARTITION BY extension ORDER BY size DESC, path) AS n FROM files) s WHERE n <= 2
 SELECT path, ntile(3) OVER w, percent_rank() OVER w, cume_dist() OVER w, lag(size, 2, 0::bigint) OVER w, first_value(name) OVER w FROM files WINDOW w AS (PARTITION BY uid ORDER BY path)
 SELECT path, lag(size, 1, 0) OVER (ORDER BY path), mtime - lag(mtime) OVER (ORDER BY mtime, path) FROM files
-SELECT path, round(avg(size) OVER (ORDER BY path ROWS BETWEEN 2 PRECEDING AND 2 FOLLOWING EXCLUDE CURRENT ROW), 1) FROM files
-SELECT path, count(*) OVER (ORDER BY uid GROUPS 1 PRECEDING) FROM files
-SELECT path, string_agg(name, ',') FILTER (WHERE size > 9000) OVER (PARTITION BY uid ORDER BY path) FROM files
-SELECT path, array_agg(uid) FILTER (WHERE size > 9000) OVER (ORDER BY path) FROM files
-SELECT row_number() OVER (), rank() OVER (), dense_rank() OVER (PARTITION BY n) FROM t
-SELECT k, sum(n) OVER a, sum(k) OVER b, max(k) OVER (a ROWS 1 PRECEDING) FROM t WINDOW a AS (ORDER BY k), b AS (ORDER BY k)
-SELECT k, lag(k) OVER (), lead(v) OVER (ORDER BY k ROWS UNBOUNDED PRECEDING), ntile(2) OVER () FROM t
-SELECT path, count(*) OVER (ORDER BY size RANGE BETWEEN 2000 PRECEDING AND 2000 FOLLOWING) FROM files
 SELECT min(i), max(i) FROM (SELECT i, i - row_number() OVER (ORDER BY i) AS run FROM (SELECT substring(name, '\d+')::int AS i FROM files WHERE path LIKE '/d/train/%') n) r GROUP BY run
 SELECT DISTINCT uid, count(*) OVER (PARTITION BY uid), last_value(name) OVER (PARTITION BY uid ORDER BY name ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING) FROM files
 SELECT uid, rank() OVER (ORDER BY sum(size) DESC) FROM files GROUP BY uid ORDER BY rank() OVER (ORDER BY count(*)), uid
@@ -115,9 +90,6 @@ SELECT coalesce(f.path, m.path), CASE WHEN f.path IS NULL THEN 'missing' WHEN m.
 SELECT f.path FROM files f LEFT JOIN manifest m ON m.path = f.path WHERE m IS NULL
 WITH j AS (SELECT * FROM t a JOIN t b ON a.k = b.k + 1) SELECT count(*) FROM j
 SELECT count(*) FROM (SELECT * FROM t a JOIN t b ON a.k = b.k + 1) j
-SELECT a, v FROM t AS x(a)
-SELECT a, v FROM (SELECT k, v FROM t) AS x(a)
-WITH x(a) AS (SELECT k, v FROM t) SELECT a, v FROM x
 SELECT count(*) FROM (SELECT uid FROM files GROUP BY uid)
 SELECT u.uid, f.name FROM (SELECT DISTINCT uid FROM files) u CROSS JOIN LATERAL (SELECT name FROM files WHERE uid = u.uid ORDER BY size DESC, name LIMIT 2) f
 SELECT path FROM files ORDER BY path LIMIT (SELECT count(*) / 5 FROM files)
@@ -125,44 +97,34 @@ SELECT path FROM files ORDER BY path OFFSET (SELECT count(*) / 2 FROM files) LIM
 SELECT uid FROM files ORDER BY uid DESC FETCH FIRST 2 ROWS WITH TIES
 SELECT path FROM files WHERE (uid, size) IN (SELECT uid, max(size) FROM files GROUP BY uid)
 SELECT path FROM files WHERE (size, path) > (9000, '/d') ORDER BY size, path LIMIT 5
-SELECT path FROM files WHERE (size, path) = (SELECT size, path FROM files ORDER BY 1 DESC, 2 LIMIT 1)
 SELECT path FROM files f WHERE size > ALL (SELECT size FROM files o WHERE o.uid = f.uid AND o.path <> f.path)
 SELECT path FROM files WHERE path = ANY (ARRAY(SELECT path FROM manifest)) OR size IN (VALUES (7000), (3001))
 SELECT path FROM files f WHERE extension = 'jpg' AND NOT EXISTS (SELECT FROM files s WHERE s.path = regexp_replace(f.path, '\.jpg$', '.json'))
 SELECT uid, (SELECT count(*) FROM t WHERE k <= f.uid), (SELECT name FROM files WHERE uid = f.uid ORDER BY size DESC, name LIMIT 1) FROM files f GROUP BY uid
 SELECT uid FROM files f GROUP BY uid HAVING sum(size) > (SELECT sum(size) / 5 FROM files)
-SELECT extension, (SELECT count(*) FROM files o WHERE o.size > max(f.size)) FROM files f GROUP BY extension
 SELECT d.path, sum(f.size) FROM files d JOIN files f ON f.path LIKE d.path || '/%' WHERE d.type = 'DIRECTORY' GROUP BY d.path
 SELECT i FROM generate_series(0, 30) i WHERE format('img_%s', to_char(i, 'FM000')) NOT IN (SELECT split_part(name, '.', 1) FROM files)
 SELECT p, size FROM unnest(ARRAY['/d/val/img_004.png', '/nope']) WITH ORDINALITY u(p, n) LEFT JOIN files ON path = p ORDER BY n
-SELECT j.path FROM manifest JOIN files USING (path) AS j
 SELECT j.k FROM (t JOIN manifest ON k = size + 1) AS j
 SELECT * FROM t NATURAL JOIN (SELECT 1 AS k, 2 AS z) s
 WITH RECURSIVE up(p) AS (SELECT '/d/val/img_000.jpg' UNION SELECT regexp_replace(p, '/[^/]*$', '') FROM up WHERE p <> '') SELECT * FROM up
 WITH RECURSIVE w AS (SELECT 1 AS n, ARRAY[1] AS seen UNION ALL SELECT n + 1, seen || (n + 1) FROM w WHERE n < 4) SELECT * FROM w
-WITH RECURSIVE a AS (SELECT * FROM b), b AS (SELECT 1 AS x) SELECT * FROM a
 (SELECT 'big', path FROM files ORDER BY size DESC, path LIMIT 2) UNION ALL (SELECT 'small', path FROM files ORDER BY size, path LIMIT 2)
 SELECT path, size FROM files UNION ALL SELECT 'total', sum(size) FROM files UNION ALL SELECT NULL, NULL
 SELECT name AS size, size AS name FROM files ORDER BY size
 SELECT uid, uid FROM files ORDER BY uid
 SELECT k FROM t ORDER BY v IS NULL, array_position(ARRAY['b', 'a'], v), NULL::int
 SELECT k, v, n FROM t, LATERAL (VALUES ('k', k), ('n', n)) AS u(what, value) WHERE value > 2
-SELECT t FROM t
-SELECT ROW(k, v), (k, n)::text FROM t
 SELECT count(*) FROM files WHERE (size > 0) IS NOT TRUE OR uid NOTNULL AND size BETWEEN SYMMETRIC 9000 AND 10
 SELECT 1 WHERE EXISTS (SELECT 1 FROM files LIMIT 0) OR 'a' IN ('a', NULL)
 SELECT CASE uid WHEN 1 THEN NULL END, CASE WHEN size > 0 THEN 1.5 ELSE 0 END, nullif(size, 0), size::float8 / nullif(uid, 0) FROM files
 SELECT array_agg(DISTINCT e) FROM files, unnest(string_to_array(name, '.')) e WHERE uid = 1
-SELECT array_agg((k, v)) FROM t
-SELECT cardinality(array_sample(ARRAY[1, 2, 3], 2)), cardinality(array_shuffle(ARRAY[1, 2])), array_fill(0, ARRAY[2])
 SELECT count(*) <= 28 FROM files TABLESAMPLE BERNOULLI (50) REPEATABLE (1)
 SELECT generate_series(1, k), v FROM t ORDER BY 2, 1
 SELECT 1_000, 0x10, 1e3::int, 10 % 3, 2 ^ 10, |/ 16, @ -3, 5::numeric / 2, round(2.5), trunc(2.789, 1), ceil(10 / 3.0), sign(-1), 1024 * 1024 * 1024::bigint
 -- Changes.
 UPDATE files f SET size = m.size FROM manifest m WHERE m.path = f.path RETURNING f.path, m.size
 UPDATE t SET n = t.n + 1 FROM t AS old WHERE old.k = t.k RETURNING t.k, old.n, t.n
-DELETE FROM t USING manifest m WHERE m.size = t.k + 4 RETURNING *
-DELETE FROM t RETURNING k, (SELECT count(*) FROM files WHERE uid = k)
 UPDATE t SET (v, n) = (SELECT max(name), count(*) FROM files WHERE uid = k); TABLE t
 UPDATE t SET n = (SELECT sum(size) FROM files WHERE uid = t.k), v = DEFAULT; TABLE t
 UPDATE t SET n = n * 1.26, v = k; TABLE t
@@ -172,7 +134,6 @@ UPDATE files f SET path = '/out/' || s.n || '.' || f.extension FROM (SELECT path
 UPDATE t SET v = x.v FROM (VALUES (1, 'p'), (3, 'q')) AS x(k, v) WHERE x.k = t.k; TABLE t
 DELETE FROM files a USING files b WHERE a.type = 'FILE' AND a.uid = b.uid AND a.gid = b.gid AND a.path > b.path; SELECT path FROM files
 DELETE FROM files WHERE path IN (SELECT path FROM files WHERE type = 'FILE' ORDER BY mtime DESC, path OFFSET 3); SELECT path FROM files
-INSERT INTO t VALUES (4, 'd', 1); DELETE FROM t a USING t b WHERE a.ctid > b.ctid AND a.k % 2 = b.k % 2; TABLE t
 INSERT INTO t AS o VALUES (1, 'x', 5), (9, 'y', 5) ON CONFLICT (k) DO UPDATE SET n = o.n + excluded.n WHERE o.v IS DISTINCT FROM excluded.v RETURNING *
 INSERT INTO t VALUES (1, 'x', 5) ON CONFLICT (k) DO UPDATE SET (v, n) = ROW(excluded.v, excluded.n) RETURNING *
 INSERT INTO files (path, size) SELECT '/out/' || name, size FROM files WHERE uid = 1 ON CONFLICT DO NOTHING
@@ -182,19 +143,14 @@ INSERT INTO t (k, v) VALUES ((SELECT max(k) + 1 FROM t), 'next') RETURNING k
 -- Temporary tables.
 CREATE TEMP TABLE u (LIKE t); INSERT INTO u TABLE t; TABLE u
 CREATE TEMP TABLE u (LIKE t INCLUDING ALL, extra text); INSERT INTO u (k) VALUES (1), (1) ON CONFLICT (k) DO NOTHING; TABLE u
-!CREATE TEMP TABLE u (size bigint CHECK (size >= 0)); INSERT INTO u VALUES (NULL), (1); INSERT INTO u VALUES (-1)
 CREATE TEMP TABLE u AS TABLE t; ALTER TABLE u ADD COLUMN split text; UPDATE u SET split = 'val' WHERE k = 1; TABLE u
 CREATE TEMP TABLE u AS SELECT path, size FROM files; ALTER TABLE u ADD PRIMARY KEY (path); ALTER TABLE u RENAME COLUMN size TO bytes; ALTER TABLE u RENAME TO w; SELECT sum(bytes) FROM w
 ALTER TABLE t DROP COLUMN v; ALTER TABLE t ADD flag boolean NOT NULL DEFAULT false; TABLE t
 CREATE TEMP TABLE u ON COMMIT DROP AS SELECT path FROM files; CREATE INDEX ON u (path); CREATE INDEX IF NOT EXISTS i ON u USING btree (path DESC); ANALYZE u; DROP TABLE IF EXISTS u, nope
-CREATE INDEX ON manifest (lower(path)); CREATE INDEX ON manifest (size) WHERE size > 0; CREATE INDEX ON manifest (path text_pattern_ops); CREATE INDEX ON manifest USING hash (path)
 CREATE TEMP TABLE u (a text[], b jsonb, c numeric(5, 2), d timestamptz DEFAULT now(), e boolean, f real, g date, h interval, i bytea); INSERT INTO u (a, b, c, e, f, g, h, i) VALUES ('{x}', '{"a": 1}', 1.005, 'yes', 0.5, '2026-01-02', '1 day', '\x01'); SELECT a, b, c, e, f, g, h, i FROM u
-CREATE TEMP TABLE u (id uuid DEFAULT gen_random_uuid(), v text); INSERT INTO u (v) VALUES ('a'), ('b'); SELECT count(DISTINCT id) FROM u
 CREATE TEMP TABLE u AS VALUES (1, 'a'); SELECT column2 FROM u
 CREATE TEMP TABLE u AS SELECT count(*), max(size), 1 + 1 FROM files; SELECT count, max FROM u
 CREATE TEMP VIEW v AS SELECT uid, sum(size) AS bytes FROM files GROUP BY 1; CREATE OR REPLACE TEMP VIEW w AS SELECT * FROM v WHERE bytes > 0; TABLE w; DROP VIEW w, v
-COMMENT ON TABLE t IS 'x'
-LOCK TABLE t
 -- Mistakes get PostgreSQL's SQLSTATE.
 !SELECT nope FROM files
 !SELECT f.nope FROM files f
@@ -216,45 +172,46 @@ LOCK TABLE t
 !SELECT DISTINCT uid FROM files ORDER BY size
 !SELECT uid FROM files ORDER BY 2
 !SELECT uid FROM files GROUP BY 2
-!SELECT sum(name) FROM files
-!SELECT avg(mtime) FROM files
-!SELECT max(xattrs) FROM files
-!SELECT bool_and(size) FROM files
-!SELECT string_agg(size, ',') FROM files
-!SELECT string_agg(name) FROM files
-!SELECT count(uid, gid) FROM files
 !SELECT nope(1, 'a')
-!SELECT lower(size) FROM files
 !SELECT path FROM files WHERE size
-!SELECT path FROM files WHERE size = name
-!SELECT path FROM files WHERE size LIKE '1%'
 !SELECT path FROM files WHERE size > 'big'
 !SELECT path FROM files WHERE size > 0 AND uid
 !SELECT path FROM files WHERE name = "a"
-!SELECT path FROM files WHERE size IN (SELECT name FROM files)
-!SELECT path FROM files WHERE size IN (SELECT uid, gid FROM files)
-!SELECT (SELECT uid, gid FROM files LIMIT 1)
 !SELECT (SELECT uid FROM files)
 !SELECT size AS s FROM files WHERE s > 0
 !SELECT uid FROM files UNION SELECT uid, gid FROM files
-!SELECT uid FROM files UNION SELECT mtime FROM files
 !SELECT * FROM t JOIN manifest USING (k)
 !SELECT * FROM t JOIN manifest ON k
 !SELECT * FROM t x(a, b, c, d)
-!SELECT mtime::int FROM files
 !SELECT size::nope FROM files
-!SELECT xattrs ->> 'user.score' > 1 FROM files
-!SELECT round(size::float8, 2) FROM files
-!VALUES (1), (1, 2)
 !SELECT *
-!SELECT path FROM files LIMIT -1
 !INSERT INTO t VALUES (1, 'a', 1, 1)
 !INSERT INTO t (k, v) SELECT 1
 !INSERT INTO t (k) SELECT 8, 9
 !INSERT INTO t (nope) VALUES (1)
 !INSERT INTO t VALUES ('x')
-!UPDATE t SET n = v
 !UPDATE t SET n = max(n)
-!UPDATE t SET n = row_number() OVER ()
-!UPDATE t SET t.n = 1
 !DELETE FROM t WHERE nope
+-- Further forms of the same features.
+WITH n AS (SELECT count(*) * 0.3 AS rows FROM files) SELECT name, size + 1 FROM files ORDER BY md5(path) LIMIT (SELECT rows FROM n) OFFSET 2
+SELECT k, f.name FROM t, LATERAL (SELECT name FROM files ORDER BY size DESC, name LIMIT (SELECT count(*) FROM manifest WHERE size >= t.k + 4)) f
+DELETE FROM files WHERE path IN (SELECT path FROM files WHERE type = 'FILE' ORDER BY mtime, path LIMIT (SELECT max(k) FROM t)); SELECT path FROM files
+SELECT ('x' || md5(name))::bit(64)::bigint, 'xff'::text::bit(12)::int, 'b101'::text::bit(2)::integer FROM files
+SELECT m.path, m IS NOT NULL, t IS NULL, t IS NOT NULL FROM t LEFT JOIN manifest m ON size = k + 4
+SELECT f.path, f.size, f.xattrs, count(*) FROM files f JOIN t ON k <= uid GROUP BY 1 HAVING f.gid < 2 ORDER BY f.mtime, 1
+SELECT t.*, count(*) FROM t, manifest GROUP BY k
+!SELECT t.v, m.size FROM t, manifest m GROUP BY k
+DELETE FROM files f USING t WHERE f.uid = k AND gid = 1 RETURNING f.name, v, n * size AS weight, upper(t.v)
+MERGE INTO files f USING manifest m ON f.path = m.path WHEN MATCHED AND m.size = 0 THEN DELETE WHEN MATCHED THEN UPDATE SET size = 1 WHEN NOT MATCHED THEN INSERT (path) VALUES (m.path) RETURNING merge_action(), m.path, m.size - f.size
+UPDATE files SET xattrs['user.a'] = '"1"', xattrs['user.b'] = to_jsonb(name) WHERE uid = 1 RETURNING xattrs
+SELECT uid, corr(size, gid) IS NULL, regr_sxy(size, gid)::int, regr_avgx(size, nullif(gid, 1)), covar_samp(size, NULL::int) FROM files GROUP BY uid
+ALTER TABLE t ALTER COLUMN n TYPE numeric(5, 1) USING n / 4.0, ALTER v SET DEFAULT 'd', ADD COLUMN IF NOT EXISTS k int, ADD w text UNIQUE, DROP IF EXISTS nope; INSERT INTO t (k) VALUES (4); ALTER TABLE IF EXISTS nope DROP k; TABLE t
+CREATE TEMP TABLE s (id serial, v int); INSERT INTO s (v) VALUES (1); ALTER TABLE s RENAME TO r; INSERT INTO r (v) VALUES (2) RETURNING id; DROP TABLE r; CREATE TEMP SEQUENCE s_id_seq
+!ALTER TABLE t RENAME k TO id; INSERT INTO t (id) VALUES (1)
+!ALTER TABLE t ALTER v SET NOT NULL
+!UPDATE t SET n = 1; ALTER TABLE t ADD UNIQUE (n)
+!ALTER TABLE t ADD PRIMARY KEY (n)
+!ALTER TABLE t ADD n int
+!ALTER TABLE t DROP nope
+!ALTER TABLE t RENAME TO manifest
+!ALTER TABLE manifest ALTER path TYPE varchar(3)

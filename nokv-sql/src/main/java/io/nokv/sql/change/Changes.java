@@ -56,6 +56,9 @@ public final class Changes {
                 ReturnedRows returned = new ReturnedRows(returning, execution)) {
             read(change, query, execution, all, affected);
             execution.readFrom(txn);
+            if (change.joined() || change.verb() == Change.Verb.MERGE) {
+                returned.readJoinedColumnsWith(number -> change.joinedColumns(Arrays.asList(all.get(number))));
+            }
             long count = applyAll(change, all, execution, affected, (part, rows) -> {
                 returned.setVerb(part.verb());
                 return part.table() == NamespaceTable.XATTRS

@@ -57,7 +57,7 @@ final class EntryChanges {
     /** Returns the number of changed rows. After a failure the caller rolls back. */
     long apply() {
         if (change.verb() == Change.Verb.DELETE && returned.areWanted()) {
-            rows.forEach((row, _) -> returned.add(byPath
+            rows.forEach((row, number) -> returned.add(number, byPath
                     ? new Object[]{rows.known(row, "mount"), rows.known(row, "path")}
                     : new Object[]{rows.known(row, "mount"), rows.known(row, "parent"), rows.known(row, "name")}));
         }

@@ -10,6 +10,8 @@ import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.scratch.RankedRows;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +24,11 @@ final class ReturnedRows implements AutoCloseable {
     /** The places of the rows that are returned at the end, by the number of their source row. */
     private final RankedRows later;
     private UnaryOperator<Object[]> keyOfPlace = UnaryOperator.identity();
+    private IntFunction<List<Object>> joinedColumns = _ -> List.of();
     private boolean finished;
     private Change.Verb verb = Change.Verb.INSERT;
 
-    /** @param query takes the {@linkplain ReturningClause#PARAMETERS key and the verb} as its last parameters; null if nothing is returned */
+    /** @param query takes the {@linkplain ReturningClause#PARAMETERS key, the verb and the joined columns} as its last parameters; null if nothing is returned */
     ReturnedRows(@Nullable Operator query, Execution execution) {
         this.query = query;
         this.execution = execution;
@@ -42,13 +45,20 @@ final class ReturnedRows implements AutoCloseable {
         verb = current;
     }
 
+    /** Sets the function that returns the columns of the joined tables for the number of a source row. */
+    void readJoinedColumnsWith(IntFunction<List<Object>> function) {
+        joinedColumns = function;
+    }
+
     /** Adds a row as it is now. */
-    void add(Object[] key) {
+    void add(int source, Object[] key) {
         if (query == null) {
             return;
         }
         Object[] parameters = Arrays.copyOf(key, ReturningClause.PARAMETERS);
-        parameters[parameters.length - 1] = verb.name();
+        parameters[ReturningClause.VERB] = verb.name();
+        Object[] joined = joinedColumns.apply(source).toArray();
+        System.arraycopy(joined, 0, parameters, ReturningClause.VERB + 1, joined.length);
         execution.bindLast(parameters);
         try (Cursor cursor = query.open(execution)) {
             for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
@@ -67,7 +77,7 @@ final class ReturnedRows implements AutoCloseable {
     /** Notes a row that is returned as it is at the end of the statement. */
     void addLater(int source, Supplier<Object[]> place) {
         if (query != null) {
-            later.put(source, ObjectArrays.concat(place.get(), verb.name()));
+            later.put(source, ObjectArrays.concat(new Object[]{source, verb.name()}, place.get(), Object.class));
         }
     }
 
@@ -79,8 +89,8 @@ final class ReturnedRows implements AutoCloseable {
     /** Returns the result, which the caller closes. The rows of {@link #addLater} have the order of their sources. */
     Cursor finish() {
         later.forEach(place -> {
-            verb = Change.Verb.valueOf((String) place[place.length - 1]);
-            add(keyOfPlace.apply(Arrays.copyOf(place, place.length - 1)));
+            verb = Change.Verb.valueOf((String) place[1]);
+            add((Integer) place[0], keyOfPlace.apply(Arrays.copyOfRange(place, 2, place.length)));
         });
         finished = true;
         return rows.toCursor();

@@ -35,6 +35,8 @@ final class TempChanges {
         try (returned; Cursor rows = query.open(execution)) {
             for (Object[] row = rows.next(); row != null; row = rows.next()) {
                 execution.tick();
+                List<Object> source = Arrays.asList(row);
+                returned.readJoinedColumnsWith(_ -> change.joinedColumns(source));
                 if (change.verb() == Change.Verb.INSERT) {
                     insert(row, 0, given);
                 } else if (change.verb() == Change.Verb.MERGE) {
@@ -105,7 +107,7 @@ final class TempChanges {
             TempScan.current(execution).clear();
             TempScan.current(execution).add(row);
             returned.setVerb(verb);
-            returned.add(new Object[0]);
+            returned.add(0, new Object[0]);
         }
     }
 }

@@ -29,7 +29,7 @@ final class XattrChanges {
     /** Returns the number of changed rows. After a failure the caller rolls back. */
     long apply() {
         if (change.verb() == Change.Verb.DELETE && returned.areWanted()) {
-            rows.forEach((row, _) -> returned.add(key(row)));
+            rows.forEach((row, number) -> returned.add(number, key(row)));
         }
         portions.run(() -> rows.forEach((row, number) -> {
             Mutation mutation = switch (change.verb()) {

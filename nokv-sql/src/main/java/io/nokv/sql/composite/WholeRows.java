@@ -1,5 +1,6 @@
 package io.nokv.sql.composite;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.typing.TypedCall;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.sql.SqlBasicCall;
@@ -15,7 +17,10 @@ import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.fun.SqlCase;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
 import org.apache.calcite.sql.validate.SqlNameMatcher;
@@ -23,7 +28,7 @@ import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.jspecify.annotations.Nullable;
 
-/** Converts rows that are arguments of JSON functions to JSON objects: {@code json_agg(t)}, {@code to_jsonb(ROW(1, 2))}. */
+/** Converts rows to JSON objects where they are arguments of JSON functions, as in {@code json_agg(t)}, or are counted or tested for NULL. */
 public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
     private static final Set<String> FUNCTIONS = Set.of("row_to_json", "to_json", "to_jsonb", "json_agg", "jsonb_agg",
             "json_build_object", "jsonb_build_object", "json_build_array", "jsonb_build_array", "json_object_agg",
@@ -51,6 +56,12 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
         if (call.isA(SqlKind.QUERY)) {
             return null;
         }
+        if (call.operandCount() == 1 && call.getOperandList().getFirst() instanceof SqlIdentifier name) {
+            SqlNode test = nullTest(call, name);
+            if (test != null) {
+                call.setOperand(0, test);
+            }
+        }
         if (FUNCTIONS.contains(Trees.name(call))) {
             for (int i = 0; i < call.operandCount(); i++) {
                 SqlNode object = objectOf(call.operand(i));
@@ -64,6 +75,29 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
             }
         }
         return super.visit(call);
+    }
+
+    /** Returns a value that gives {@code count}, IS NULL or IS NOT NULL the result that a table's row would give, or null for any other call. */
+    private @Nullable SqlNode nullTest(SqlCall call, SqlIdentifier name) {
+        SqlParserPos position = name.getParserPosition().withQuoting(false);
+        if (Trees.name(call).equals("count")) {
+            // The first operand is NULL exactly if the whole row is.
+            return ofTable(name, position) instanceof SqlCall row
+                    ? call.getFunctionQuantifier() == null ? row.operand(0) : TypedCall.cast(row, Column.Type.JSONB)
+                    : null;
+        }
+        if (!call.isA(Set.of(SqlKind.IS_NULL, SqlKind.IS_NOT_NULL))
+                || !(ofTable(name, position) instanceof SqlCall row)) {
+            return null;
+        }
+        // Both tests must hold for every column.
+        SqlNode all = Trees.join(SqlStdOperatorTable.AND, position, IntStream.range(1, row.operandCount() / 2 + 1)
+                .mapToObj(i -> call.getOperator().createCall(position, row.<SqlNode>operand(2 * i))).toList());
+        SqlNode some = SqlLiteral.createBoolean(true, position);
+        SqlNode none = SqlLiteral.createNull(position);
+        boolean isNull = call.getKind() == SqlKind.IS_NULL;
+        return new SqlCase(position, null, SqlNodeList.of(all), SqlNodeList.of(isNull ? none : some),
+                isNull ? some : none);
     }
 
     private @Nullable SqlNode objectOf(SqlNode operand) {

@@ -51,9 +51,10 @@ public final class DatasetFunctions {
         table.add(SAMPLED, Signature.of(Column.Type.BOOLEAN, List.of(TEXT, DOUBLE), sampled));
         table.add(SAMPLED, Signature.of(Column.Type.BOOLEAN, List.of(TEXT, DOUBLE, DOUBLE), sampled));
         VersionFunctions.register(table);
+        SelectionFunctions.register(table);
     }
 
-    private static SessionRandom random(Frame frame) {
+    static SessionRandom random(Frame frame) {
         return ((Execution) frame).terms().workspace().random();
     }
 

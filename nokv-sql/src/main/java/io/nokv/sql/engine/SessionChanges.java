@@ -7,6 +7,7 @@ import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.ChangeParts;
 import io.nokv.sql.change.Changes;
@@ -18,7 +19,6 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
-import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -244,15 +244,15 @@ final class SessionChanges {
         }
     }
 
-    /** Runs the query of CREATE TABLE AS, and installs the table with its rows. */
-    SqlResult fill(Run run, TempRows empty, boolean withData) {
+    /** Runs the query of CREATE TABLE AS or ALTER TABLE, and installs {@code schema} with the rows in its empty table. */
+    SqlResult fill(Run run, TempSchema schema, TempTable table, boolean withData) {
         ChangePart insert = new ChangePart(
-                new Change(Change.Verb.INSERT, null, empty.table(), List.of(), empty.table().columnNames(), false,
+                new Change(Change.Verb.INSERT, null, table, List.of(), table.columnNames(), false,
                         null),
                 withData ? run.plan().operator() : _ -> Cursor.empty(), null, true, null);
         return changeInParts(run, withData && run.plan().changes()
                 ? run.plan().parts().stream().map(part -> part.isMain() ? insert : part).toList()
-                : List.of(insert), temporary.current().with(empty), false);
+                : List.of(insert), schema, false);
     }
 
     /** The temporary tables change only when the changes of the namespace have succeeded, and in autocommit mode are committed. */

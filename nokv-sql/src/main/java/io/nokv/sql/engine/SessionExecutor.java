@@ -26,6 +26,7 @@ import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -174,7 +175,17 @@ final class SessionExecutor implements SqlExecutor {
                     statementId,
                     0,
                     timeoutMillis);
-            return changes.fill(run, tempCommands.create(table, query.columns()), table.withData());
+            TempRows empty = tempCommands.create(table, query.columns());
+            return changes.fill(run, context.temporary.current().with(empty), empty.table(), table.withData());
+        }
+        if (statement instanceof RelationStatement.AlterTable alter) {
+            TempCommands.Altered altered = tempCommands.alter(alter);
+            if (altered != null) {
+                PlannedStatement rows = plans.prepare(altered.query(), List.of()).plan();
+                changes.fill(new Run(rows, new Object[0], statementId, 0, timeoutMillis), altered.schema(),
+                        altered.table(), true);
+            }
+            return new UpdateResult(0);
         }
         if (tempCommands.handles(statement)) {
             changes.changeTemporary(() -> tempCommands.apply(statement));

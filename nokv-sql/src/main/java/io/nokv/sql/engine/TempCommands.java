@@ -7,6 +7,7 @@ import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
@@ -21,9 +22,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The execution of statements that define temporary tables, sequences and views. Each returns the schema after it, and modifies nothing. */
 final class TempCommands {
@@ -45,7 +46,7 @@ final class TempCommands {
         };
     }
 
-    /** Executes a statement that {@link #handles} accepts, other than CREATE TABLE AS. */
+    /** Executes a statement that {@link #handles} accepts, other than CREATE TABLE AS and ALTER TABLE. */
     TempSchema apply(RelationStatement statement) {
         return switch (statement) {
             case RelationStatement.CreateTable table -> create(table);
@@ -63,7 +64,7 @@ final class TempCommands {
                 analyze.queries().forEach(query -> plans.prepare(query, List.of()));
                 yield tables.current();
             }
-            case RelationStatement.CreateTableAs _,RelationStatement.GrantViews _ ->
+            case RelationStatement.CreateTableAs _,RelationStatement.AlterTable _,RelationStatement.GrantViews _ ->
                 throw new AssertionError(statement);
         };
     }
@@ -83,48 +84,75 @@ final class TempCommands {
         if (!isNew(statement.name(), statement.ifNotExists())) {
             return tables.current();
         }
-        List<RelationStatement.IndexSpec> primary = statement.keys().stream()
-                .filter(RelationStatement.IndexSpec::primary)
-                .toList();
-        if (primary.size() > 1) {
-            throw SqlState.INVALID_TABLE_DEFINITION
-                    .failure("multiple primary keys for table \"" + statement.name() + "\" are not allowed");
+        TableDraft draft = new TableDraft(statement.name(), plans);
+        RelationStatement.Like like = statement.like();
+        if (like != null) {
+            draft.addLike(like,
+                    like.table().mayBeTemporary()
+                            ? tables.current().definitions().tables().get(like.table().name())
+                            : null);
         }
-        // The planner resolves the types and checks the defaults. A line break ends a comment in a default.
-        Prepared typed = plans.prepare(statement.columns().stream().map(column -> "CAST(("
-                + Objects.requireNonNullElse(column.initial(), "NULL") + "\n) AS " + column.type() + ")")
-                .collect(Collectors.joining(", ", "SELECT ", "")), List.of());
-        if (!typed.parameters().isEmpty()) {
-            throw SqlState.UNDEFINED_PARAMETER.failure("a DEFAULT expression cannot contain parameters");
+        List<TempSequence> sequences = new ArrayList<>();
+        draft.addColumns(statement.columns(), spec -> {
+            String stem = statement.name() + "_" + spec.name() + "_seq";
+            String name = stem;
+            for (int i = 1; !isNew(name, true); i++) {
+                name = stem + i;
+            }
+            sequences.add(new TempSequence(Objects.requireNonNull(spec.sequence()).ownedBy(statement.name(), name)));
+            return SequenceFunctions.nextValueOf(name);
+        });
+        draft.keys().addAll(statement.keys());
+        TempSchema schema = tables.current().with(tables.create(withIndexes(draft, statement.onCommit(), List.of())));
+        for (TempSequence sequence : sequences) {
+            schema = schema.with(sequence);
         }
-        List<TableColumn> columns = new ArrayList<>();
-        Map<String, String> defaults = new TreeMap<>();
+        return schema;
+    }
+
+    /** @param own the indexes whose names the table has already */
+    private TempTable withIndexes(TableDraft draft, TempTable.OnCommit onCommit, List<TempTable.Index> own) {
+        TempTable table = draft.table(onCommit);
+        Set<String> reusable = own.stream().map(TempTable.Index::name).collect(Collectors.toCollection(HashSet::new));
+        for (RelationStatement.IndexSpec key : draft.keys()) {
+            table = withIndex(table, key, reusable.remove(key.name()));
+        }
+        return table;
+    }
+
+    /**
+     * A table after ALTER TABLE.
+     *
+     * @param schema has the table without rows
+     * @param query computes its rows from the old table
+     */
+    record Altered(TempSchema schema, TempTable table, String query) {}
+
+    /** Returns null if the table does not exist and that is no error. */
+    @Nullable
+    Altered alter(RelationStatement.AlterTable statement) {
         TempSchema schema = tables.current();
-        for (RelationStatement.ColumnSpec spec : statement.columns()) {
-            Column type = typed.columns().get(columns.size());
-            boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
-            columns.add(TableColumn.of(spec.name(), storable(type), bounded ? type.precision() : 0, type.scale(),
-                    !spec.notNull() && primary.stream().noneMatch(key -> key.columns().contains(spec.name()))));
-            if (spec.initial() != null) {
-                defaults.put(spec.name(), spec.initial());
-            } else if (spec.sequence() != null) {
-                String stem = statement.name() + "_" + spec.name() + "_seq";
-                String name = stem;
-                for (int i = 1; !isNew(name, true); i++) {
-                    name = stem + i;
-                }
-                schema = schema.with(new TempSequence(spec.sequence().ownedBy(statement.name(), name)));
-                defaults.put(spec.name(), SequenceFunctions.nextValueOf(name));
+        if (statement.ifExists() && !isTemporary(statement.name()) && !isBuiltIn(statement.name())) {
+            return null;
+        }
+        TempTable old = table(schema, statement.name()).table();
+        TableDraft draft = TableDraft.of(old, plans);
+        statement.alterations().forEach(draft::apply);
+        TempTable table = withIndexes(draft, old.onCommit(), old.indexes());
+        if (!table.name().equals(old.name())) {
+            isNew(table.name(), false);
+            List<TempSequence> sequences = schema.sequencesOf(old.name());
+            schema = schema.without(old.name());
+            for (TempSequence sequence : sequences) {
+                schema = schema.with(sequence.ownedBy(table.name()));
             }
         }
-        requireDistinct(columns.stream().map(TableColumn::name).toList());
-        TempTable table = new TempTable(statement.name(), List.copyOf(columns), defaults, List.of(),
-                statement.onCommit(), statement.columns().stream().filter(RelationStatement.ColumnSpec::generatedAlways)
-                        .map(RelationStatement.ColumnSpec::name).collect(Collectors.toUnmodifiableSet()));
-        for (RelationStatement.IndexSpec key : statement.keys()) {
-            table = withIndex(table, key);
+        String query = "SELECT " + draft.sources() + " FROM " + TempTable.SCHEMA + "."
+                + CopyStatement.quoted(old.name());
+        if (!plans.prepare(query, List.of()).parameters().isEmpty()) {
+            throw SqlState.UNDEFINED_PARAMETER.failure("ALTER TABLE cannot have parameters");
         }
-        return schema.with(tables.create(table));
+        return new Altered(schema.with(tables.create(table)), table, query);
     }
 
     /** Returns the empty table for CREATE TABLE AS. Its columns have no lengths or constraints. */
@@ -135,7 +163,7 @@ final class TempCommands {
                 Map.of(), List.of(), statement.onCommit(), Set.of()));
     }
 
-    private static Column.Type storable(Column column) {
+    static Column.Type storable(Column column) {
         if (column.type().isObjectName() || column.type().hasObjectNames()) {
             throw SqlState.NOT_SUPPORTED
                     .failure("a table cannot have a column of type " + column.type() + "; cast the column"
@@ -156,7 +184,7 @@ final class TempCommands {
         return renamed;
     }
 
-    private static void requireDistinct(List<String> names) {
+    static void requireDistinct(List<String> names) {
         Set<String> seen = new HashSet<>(Set.of(TempTable.ROW_NUMBER));
         for (String name : names) {
             if (!seen.add(name)) {
@@ -165,7 +193,7 @@ final class TempCommands {
         }
     }
 
-    private TempTable withIndex(TempTable table, RelationStatement.IndexSpec spec) {
+    private TempTable withIndex(TempTable table, RelationStatement.IndexSpec spec, boolean keepsName) {
         List<Integer> columns = new ArrayList<>();
         for (String name : spec.columns()) {
             int column = table.columnNames().indexOf(name);
@@ -188,7 +216,7 @@ final class TempCommands {
                         ? "_pkey"
                         : "_" + String.join("_", spec.columns()) + (spec.unique() ? "_key" : "_idx"));
         String name = spec.name() == null ? stem : spec.name();
-        for (int i = 1; !isNew(name, spec.name() == null) || hasIndex(table, name); i++) {
+        for (int i = 1; !keepsName && (!isNew(name, spec.name() == null) || hasIndex(table, name)); i++) {
             name = stem + i;
         }
         List<TempTable.Index> indexes = new ArrayList<>(table.indexes());
@@ -208,7 +236,7 @@ final class TempCommands {
         String name = statement.index().name();
         return name != null && !isNew(name, statement.ifNotExists())
                 ? tables.current()
-                : tables.current().with(redefined(rows, withIndex(rows.table(), statement.index())));
+                : tables.current().with(redefined(rows, withIndex(rows.table(), statement.index(), false)));
     }
 
     /** Returns whether DROP INDEX names an index of a temporary table. */
@@ -297,7 +325,8 @@ final class TempCommands {
         }
         throw isBuiltIn(name)
                 ? SqlState.NOT_SUPPORTED
-                        .failure(name.name() + " is built in; only temporary tables can be dropped or truncated")
+                        .failure(name.name()
+                                + " is built in; only temporary tables can be altered, dropped or truncated")
                 : SqlState.UNDEFINED_TABLE.failure("table \"" + name.name() + "\" does not exist");
     }
 

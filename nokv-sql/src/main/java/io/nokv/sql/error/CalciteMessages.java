@@ -1,5 +1,6 @@
 package io.nokv.sql.error;
 
+import io.nokv.sql.api.SqlFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -28,9 +29,11 @@ final class CalciteMessages {
     /** Longer messages quote a large part of the statement. They stay untranslated, which bounds the time for matching. */
     private static final int MAX_LENGTH = 4_000;
     private static final List<Map.Entry<Pattern, String>> TYPE_NAMES = Stream
-            .of("<recordtype\\([^<>]*\\)>=record", "recordtype\\(.*\\)=record", "<(\\w[^<>]*)>=$1", " not null|`=",
+            .of("<recordtype\\([^<>]*\\)>=record", "recordtype\\(.*\\)=record", "<(\\w[^<>]*)>=$1",
+                    "family\\[id.(\\w+)]=$1", " array\\b=[]", " not null|`=",
                     "\\b(?:varchar|char|character)\\b(?:\\(\\d+\\))?=text", "\\b(?:var)?binary\\b(?:\\(\\d+\\))?=bytea",
-                    "\\bdecimal\\b(?:\\([\\d, ]+\\))?=numeric", "\\bdouble\\b=double precision", "\\b(?:null|other)\\b=unknown",
+                    "\\bdecimal\\b(?:\\([\\d, ]+\\))?=numeric", "\\bdouble\\b=double precision",
+                    "\\b(?:null|other)\\b=unknown",
                     "\\b(timestamp|time)\\(\\d\\)=$1", "\\$scalar_query=subquery", "(?:nokv_|\\$)(?=\\w+\\()=")
             .map(rule -> Map.entry(Pattern.compile(rule.substring(0, rule.lastIndexOf('='))),
                     rule.substring(rule.lastIndexOf('=') + 1)))
@@ -39,44 +42,47 @@ final class CalciteMessages {
     private static final List<Entry> ENTRIES = load();
 
     /** @param template has the group {@code aN} for Calcite's argument N */
-    private record Entry(Pattern template, int fixedLength, SqlState state, String wording) {}
-
-    /** A message in our words. */
-    record Translation(SqlState state, String message) {}
+    private record Entry(Pattern template, int fixedLength, SqlState state, String wording, @Nullable String hint) {}
 
     private CalciteMessages() {}
 
     private static List<Entry> load() {
         Map<String, String> templates = new HashMap<>();
         for (Method method : CalciteResource.class.getMethods()) {
-            if (method.getAnnotation(Resources.BaseMessage.class) instanceof Resources.BaseMessage template) {
+            Resources.BaseMessage template = method.getAnnotation(Resources.BaseMessage.class);
+            if (template != null) {
                 templates.put(method.getName(), template.value().replace("''", "'"));
             }
         }
-        try (InputStream in = Objects.requireNonNull(CalciteMessages.class.getResourceAsStream("calcite-messages.txt"))) {
+        try (InputStream in = Objects
+                .requireNonNull(CalciteMessages.class.getResourceAsStream("calcite-messages.txt"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#")).map(line -> line.split(" \\| ", 3))
+                    .filter(line -> !line.isBlank() && !line.startsWith("#")).map(line -> line.split(" \\| ", -1))
                     .map(fields -> entry(Objects.requireNonNull(templates.get(fields[0]), fields[0]),
-                            SqlState.valueOf(fields[1]), fields[2]))
+                            SqlState.valueOf(fields[1]), fields[2], fields.length > 3 ? fields[3] : null))
                     .sorted(Comparator.comparingInt(Entry::fixedLength).reversed()).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Entry entry(String template, SqlState state, String wording) {
+    private static Entry entry(String template, SqlState state, String wording, @Nullable String hint) {
         String regex = THEIR_ARGUMENT.matcher(Pattern.quote(template)).replaceAll("\\\\E(?<a$1>.*?)\\\\Q");
-        return new Entry(Pattern.compile(regex, Pattern.DOTALL), THEIR_ARGUMENT.matcher(template).replaceAll("").length(),
-                state, wording);
+        return new Entry(Pattern.compile(regex, Pattern.DOTALL),
+                THEIR_ARGUMENT.matcher(template).replaceAll("").length(),
+                state, wording, hint);
     }
 
     /** Returns null for a message that the table does not have. */
-    static @Nullable Translation translate(String message) {
+    static @Nullable SqlFailure translate(Throwable error) {
+        String message = String.valueOf(error.getMessage());
         for (Entry entry : message.length() > MAX_LENGTH ? List.<Entry>of() : ENTRIES) {
             Matcher theirs = entry.template.matcher(message);
             if (theirs.matches()) {
-                return new Translation(entry.state, OUR_ARGUMENT.matcher(entry.wording).replaceAll(
-                        ours -> Matcher.quoteReplacement(shown(theirs.group("a" + ours.group(1)), ours.group(2)))));
+                SqlFailure failure = entry.state.failure(OUR_ARGUMENT.matcher(entry.wording).replaceAll(
+                        ours -> Matcher.quoteReplacement(shown(theirs.group("a" + ours.group(1)), ours.group(2)))),
+                        error);
+                return entry.hint == null ? failure : failure.withHint(entry.hint);
             }
         }
         return null;

@@ -38,7 +38,8 @@ public final class SqlErrors {
     public static SqlFailure of(Throwable failure) {
         return known(failure) instanceof SqlFailure known
                 ? known
-                : SqlState.INTERNAL.failure("internal error" + logged("internal error while executing a statement", failure), failure);
+                : SqlState.INTERNAL.failure(
+                        "internal error" + logged("internal error while executing a statement", failure), failure);
     }
 
     /**
@@ -48,7 +49,8 @@ public final class SqlErrors {
     public static SqlFailure ofPlanning(Throwable failure) {
         return known(failure) instanceof SqlFailure known
                 ? known
-                : SqlState.NOT_SUPPORTED.failure("the planner does not support this form of statement" + logged("a statement could not be planned", failure), failure);
+                : SqlState.NOT_SUPPORTED.failure("the planner does not support this form of statement"
+                        + logged("a statement could not be planned", failure), failure);
     }
 
     private static @Nullable SqlFailure known(Throwable failure) {
@@ -140,12 +142,11 @@ public final class SqlErrors {
 
     /** Calcite's own text goes only to the log. */
     private static SqlFailure ofCalcite(Throwable error) {
-        CalciteMessages.Translation known = CalciteMessages.translate(String.valueOf(error.getMessage()));
+        SqlFailure known = CalciteMessages.translate(error);
         return known != null
-                ? known.state().failure(known.message(), error)
+                ? known
                 : SqlState.NOT_SUPPORTED.failure("this construct is invalid or not supported here"
                         + logged("a validation error has no translation", error), error);
     }
 
-    
 }

@@ -22,6 +22,11 @@ public final class SessionRandom {
         this.entropy = entropy;
     }
 
+    /** Returns the source of numbers that do not depend on the seed. */
+    public Entropy entropy() {
+        return entropy;
+    }
+
     /** Restarts the sequence. The seed is between -1 and 1. */
     public synchronized void setSeed(double seed) {
         state = seeded((long) (seed * ((1L << FRACTION_BITS) - 1)));

@@ -15,6 +15,7 @@ import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.ObjectNameType;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.calcite.rel.type.RelDataType;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,10 @@ public final class DataTypes {
     public static DataType of(RelDataType type) {
         Column.Type id = NamedType.idOf(type);
         if (id == null) {
-            throw SqlState.NOT_SUPPORTED.failure("values of type " + type + " are not supported");
+            throw SqlState.NOT_SUPPORTED.failure((type.isStruct()
+                    ? "row values"
+                    : "values of type " + type.getSqlTypeName().name().toLowerCase(Locale.ROOT))
+                    + " are not supported here");
         }
         return of(id);
     }

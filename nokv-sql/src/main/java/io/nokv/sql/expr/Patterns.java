@@ -114,6 +114,12 @@ public final class Patterns {
         return matcher.find() ? matcher.group(group && matcher.groupCount() > 0 ? 1 : 0) : null;
     }
 
+    /** Returns the position of the first match in characters from 1, or 0. */
+    public static int position(Cache cache, String text, String pattern) {
+        Matcher matcher = cache.get(pattern, "").matcher(text);
+        return matcher.find() ? text.codePointCount(0, matcher.start()) + 1 : 0;
+    }
+
     public static int count(Cache cache, String text, String pattern) {
         Matcher matcher = cache.get(pattern, "").matcher(text);
         int count = 0;

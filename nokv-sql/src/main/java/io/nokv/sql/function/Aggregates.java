@@ -5,10 +5,12 @@ import static io.nokv.sql.api.Column.Type.DECIMAL;
 import static io.nokv.sql.api.Column.Type.DOUBLE;
 import static io.nokv.sql.api.Column.Type.INTERVAL;
 
+import io.nokv.sql.exec.aggregate.Regression;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.SqlAggFunction;
@@ -56,7 +58,14 @@ public final class Aggregates {
     private Aggregates() {}
 
     public static List<SqlAggFunction> all() {
-        return ALL;
+        return Stream.concat(ALL.stream(), Regression.NAMES.stream().map(Aggregates::ofPairs)).toList();
+    }
+
+    private static SqlAggFunction ofPairs(String name) {
+        return SqlBasicAggFunction.create(name, SqlKind.OTHER_FUNCTION,
+                binding -> binding.getTypeFactory().createTypeWithNullability(
+                        NamedType.of(binding.getTypeFactory(), name.equals("REGR_COUNT") ? BIGINT : DOUBLE), true),
+                OperandTypes.NUMERIC_NUMERIC);
     }
 
     private static SqlAggFunction spread(String name, SqlKind kind) {

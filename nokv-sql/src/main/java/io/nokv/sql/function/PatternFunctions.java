@@ -44,6 +44,7 @@ final class PatternFunctions {
         }
         add(table, "REGEXP_SUBSTR", VARCHAR, 2, (cache, v) -> Patterns.first(cache, v[0], v[1], false));
         add(table, "SUBSTRING", VARCHAR, 2, (cache, v) -> Patterns.first(cache, v[0], v[1], true));
+        add(table, "REGEXP_INSTR", INTEGER, 2, (cache, v) -> Patterns.position(cache, v[0], v[1]));
         add(table, "REGEXP_COUNT", INTEGER, 2, (cache, v) -> Patterns.count(cache, v[0], v[1]));
     }
 

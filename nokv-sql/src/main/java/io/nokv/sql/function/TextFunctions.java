@@ -63,6 +63,10 @@ final class TextFunctions {
                 v -> Texts.position(text(v[0]), text(v[1]), whole(v[2])));
         table.addTotal("TO_HEX", VARCHAR, List.of(BIGINT), v -> Long.toHexString(whole(v[0])));
         table.addTotal("TO_HEX", VARCHAR, List.of(INTEGER), v -> Integer.toHexString((int) whole(v[0])));
+        table.addTotal("TO_OCT", VARCHAR, List.of(BIGINT), v -> Long.toOctalString(whole(v[0])));
+        table.addTotal("TO_OCT", VARCHAR, List.of(INTEGER), v -> Integer.toOctalString((int) whole(v[0])));
+        table.addTotal("TO_BIN", VARCHAR, List.of(BIGINT), v -> Long.toBinaryString(whole(v[0])));
+        table.addTotal("TO_BIN", VARCHAR, List.of(INTEGER), v -> Integer.toBinaryString((int) whole(v[0])));
     }
 
     private static void concatenation(FunctionTable table) {

@@ -44,6 +44,13 @@ public record Change(Verb verb, NamespaceTable table, TempTable temporary, List<
      */
     public record Conflict(List<String> key, Change update) {}
 
+    /** Returns the values in a row of the query, or their types, that follow the known and given columns. RETURNING receives them. */
+    public <T> List<T> joinedColumns(List<T> row) {
+        return joined || verb == Verb.MERGE
+                ? row.subList(known.size() + given.size(), row.size() - (verb == Verb.MERGE ? 1 : 0))
+                : List.of();
+    }
+
     public String tableName() {
         return table == null ? temporary.name() : table.tableName();
     }

@@ -2,10 +2,12 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
 import org.apache.calcite.sql.SqlDelete;
@@ -51,11 +53,12 @@ public final class ChangeRewriter {
         ChangeTarget target = new ChangeTarget(body, relations);
         target.allow(parsed.clauses().overriding());
         SqlNode from = parsed.clauses().from();
+        List<SqlNode> returned = ReturningClause.joinedColumns(parsed, target).stream().map(Trees::copy).toList();
         if (body instanceof SqlInsert insert) {
             return new InsertRewriter(target, rewriter).rewrite(insert, parsed.clauses().onConflict());
         }
         if (body instanceof SqlMerge merge) {
-            return new MergeRewriter(target, merge, parsed.clauses().whens()).rewrite(rewriter);
+            return new MergeRewriter(target, merge, parsed.clauses().whens()).rewrite(returned, rewriter);
         }
         if (body instanceof SqlUpdate update) {
             List<TableColumn> columns = target.updated(update.getTargetColumnList());
@@ -63,14 +66,17 @@ public final class ChangeRewriter {
                     .cast(target.value(update.getSourceExpressionList().get(i), columns.get(i)), columns.get(i)))
                     .toList();
             Change change = target.change(Change.Verb.UPDATE, columns, from != null);
-            return new Rewritten(rewriter.apply(found(target, change, values, from, update.getCondition())), change,
+            return new Rewritten(
+                    rewriter.apply(found(target, change, Stream.concat(values.stream(), returned.stream()).toList(),
+                            from, update.getCondition())),
+                    change,
                     null);
         }
         if (target.table() != null) {
             ChangeRules.requireDeletable(target.table());
         }
         Change change = target.change(Change.Verb.DELETE, List.of(), from != null);
-        return new Rewritten(rewriter.apply(found(target, change, List.of(), from, ((SqlDelete) body).getCondition())),
+        return new Rewritten(rewriter.apply(found(target, change, returned, from, ((SqlDelete) body).getCondition())),
                 change, null);
     }
 

@@ -97,6 +97,6 @@ final class ChangeRules {
             case XATTRS -> Set.of("value", "text").contains(column.name());
             case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, CONTENTS, EXTENTS -> false;
         };
-        
+
     }
 }

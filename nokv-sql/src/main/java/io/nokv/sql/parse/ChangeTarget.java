@@ -159,7 +159,8 @@ final class ChangeTarget {
         if (table == null) {
             return columns;
         }
-        if (columns.stream().noneMatch(column -> ChangeRules.isUpdatable(table, column)) && !ChangeRules.OF_INODES.contains(table)) {
+        if (columns.stream().noneMatch(column -> ChangeRules.isUpdatable(table, column))
+                && !ChangeRules.OF_INODES.contains(table)) {
             throw SqlState.NOT_PERMITTED.failure("column " + columns.getFirst().name() + " of " + tableName()
                     + " cannot be changed", written);
         }

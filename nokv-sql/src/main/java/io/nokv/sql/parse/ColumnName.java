@@ -8,6 +8,8 @@ import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlStarExclude;
+import org.apache.calcite.sql.SqlStarReplace;
 
 /** What a column of a select list is called without AS: by its function or by the column that is cast, as in PostgreSQL. */
 public final class ColumnName {
@@ -54,5 +56,10 @@ public final class ColumnName {
 
     public static boolean isStar(SqlNode item) {
         return item instanceof SqlIdentifier name && name.isStar();
+    }
+
+    /** Returns whether an item stands for several columns: a star, with or without EXCLUDE or REPLACE. */
+    static boolean expands(SqlNode item) {
+        return isStar(item) || item instanceof SqlStarExclude || item instanceof SqlStarReplace;
     }
 }

@@ -94,11 +94,11 @@ final class DerivedColumns {
 
     private static void nameOwnItems(SqlSelect select) {
         SqlNodeList items = select.getSelectList();
-        boolean star = items.stream().anyMatch(ColumnName::isStar);
+        boolean star = items.stream().anyMatch(ColumnName::expands);
         Set<String> taken = taken(select);
         for (int i = 0; i < items.size(); i++) {
             SqlNode item = items.get(i);
-            if (item instanceof SqlIdentifier || item.getKind() == SqlKind.AS) {
+            if (item instanceof SqlIdentifier || item.getKind() == SqlKind.AS || ColumnName.expands(item)) {
                 continue;
             }
             String name = ColumnName.of(item);

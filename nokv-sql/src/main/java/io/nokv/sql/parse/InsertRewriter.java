@@ -24,8 +24,6 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOrderBy;
 import org.apache.calcite.sql.SqlSelect;
-import org.apache.calcite.sql.SqlStarExclude;
-import org.apache.calcite.sql.SqlStarReplace;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlCase;
@@ -77,6 +75,11 @@ final class InsertRewriter {
             query = values(source.getParserPosition(), rows, written);
             query = complete ? query : selected(query, written, columns);
         } else {
+            int width = width(source);
+            if (width != Integer.MAX_VALUE && width != written.size()) {
+                throw SqlState.SYNTAX_ERROR.failure(
+                        "the query has " + width + " columns, but there are " + written.size() + " target columns");
+            }
             written.forEach(column -> target.requireAssignable(column, true));
             adaptConstants(source, written, true);
             query = selected(source, written, columns);
@@ -91,11 +94,10 @@ final class InsertRewriter {
         return switch (query) {
             case SqlOrderBy ordered -> width(ordered.query);
             case SqlWith with -> width(with.body);
-            case SqlSelect select -> select.getSelectList().stream().anyMatch(item -> ColumnName.isStar(item)
-                    || item instanceof SqlStarExclude || item instanceof SqlStarReplace)
-                            ? Integer.MAX_VALUE
-                            : (int) select.getSelectList().stream()
-                                    .filter(item -> !Trees.name(item).equalsIgnoreCase(RowChoice.DISTINCT_ON)).count();
+            case SqlSelect select -> select.getSelectList().stream().anyMatch(ColumnName::expands)
+                    ? Integer.MAX_VALUE
+                    : (int) select.getSelectList().stream()
+                            .filter(item -> !Trees.name(item).equalsIgnoreCase(RowChoice.DISTINCT_ON)).count();
             case SqlCall row when row.getKind() == SqlKind.ROW -> row.operandCount();
             default -> width(((SqlCall) query).operand(0));
         };

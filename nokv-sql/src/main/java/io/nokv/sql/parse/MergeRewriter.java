@@ -54,8 +54,13 @@ final class MergeRewriter {
         this.deletion = target.change(Change.Verb.DELETE, List.of(), false);
     }
 
-    /** @param rewriter prepares the query for validation */
-    ChangeRewriter.Rewritten rewrite(UnaryOperator<SqlNode> rewriter) {
+    /**
+     * Returns the query and its change.
+     *
+     * @param returned the columns of the source that RETURNING uses
+     * @param rewriter prepares the query for validation
+     */
+    ChangeRewriter.Rewritten rewrite(List<SqlNode> returned, UnaryOperator<SqlNode> rewriter) {
         NamespaceTable table = target.table();
         if (table != null && table.changesAtOnce()) {
             throw SqlState.NOT_SUPPORTED.failure("MERGE is not supported for table " + table.tableName()
@@ -78,6 +83,7 @@ final class MergeRewriter {
         if (!withVerb(Change.Verb.INSERT).isEmpty()) {
             addInsert(withVerb(Change.Verb.INSERT));
         }
+        items.addAll(returned);
         items.add(TreeRewriter.cast(
                 choice(whens, when -> SqlLiteral.createExactNumeric(String.valueOf(actionOf.get(when)), pos)),
                 SqlTypeName.INTEGER, 0));

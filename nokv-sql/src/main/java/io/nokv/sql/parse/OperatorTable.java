@@ -33,7 +33,7 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
             "MATCH_NUMBER",
             "FIRST", "LAST", "PREV", "NEXT", "NEXT_VALUE", "CURRENT_VALUE", "NEXT VALUE", "CURRENT VALUE", "COLLECT",
             "FUSION", "INTERSECTION", "MODE", "PERCENTILE_CONT", "PERCENTILE_DISC", "TABLESAMPLE", "ARG_MAX", "ARG_MIN",
-            "NTH_VALUE", "NTILE", "REGR_COUNT", "REGR_SXX", "REGR_SYY", "COVAR_POP", "COVAR_SAMP", "LEFTSHIFT",
+            "NTH_VALUE", "NTILE", "LEFTSHIFT",
             "BIT_LEFT_SHIFT", "^");
 
     /** Takes any integer, where Calcite's own takes only a literal. */

@@ -40,10 +40,21 @@ public sealed interface RelationStatement extends ParsedStatement {
     record IndexSpec(@Nullable String name, List<String> columns, boolean unique, boolean primary) {}
 
     record CreateTable(String name, boolean ifNotExists, List<ColumnSpec> columns, List<IndexSpec> keys,
-            TempTable.OnCommit onCommit) implements RelationStatement {
+            TempTable.OnCommit onCommit, @Nullable Like like) implements RelationStatement {
         @Override
         public String tag() {
             return "CREATE TABLE";
+        }
+    }
+
+    /** The table from which CREATE TABLE copies its first columns, and whether it copies their defaults and indexes too. */
+    record Like(Name table, boolean withDefaults, boolean withIndexes) {}
+
+    /** ALTER TABLE. */
+    record AlterTable(Name name, boolean ifExists, List<Alteration> alterations) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "ALTER TABLE";
         }
     }
 

@@ -25,6 +25,7 @@ public final class RowCounts {
     /** The marker around a count that is computed when the statement runs. */
     public static final SqlFunction COMPUTED = new SqlFunction("NOKV_COUNT", SqlKind.OTHER_FUNCTION, ReturnTypes.BIGINT,
             null, OperandTypes.ANY, SqlFunctionCategory.SYSTEM);
+
     private static final BigDecimal MAX_COUNT = BigDecimal.valueOf(Long.MAX_VALUE);
 
     private RowCounts() {}
@@ -68,10 +69,7 @@ public final class RowCounts {
 
             @Override
             public @Nullable SqlNode visit(SqlCall call) {
-                if (call.isA(SqlKind.QUERY)) {
-                    throw SqlState.NOT_SUPPORTED
-                            .failure("a subquery in " + clause + " is not supported", call);
-                }
+
                 if (call.getKind() == SqlKind.OVER || OperatorTable.isAggregate(call.getOperator())) {
                     throw SqlState.GROUPING_ERROR.failure(
                             "aggregate and window functions are not allowed in " + clause, call);

@@ -110,6 +110,7 @@ public final class SqlGrammar {
             MergeColumns.qualify(select, this);
             CommonColumns.qualify(select, this);
             WholeRows.convert(select, this);
+            GroupedKeys.addDependents(select, this);
             validateCount(select.getOffset());
             validateCount(select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
                     ? choice.operand(2)

@@ -7,6 +7,7 @@ import io.nokv.sql.composite.ArrayExpressions;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.pgcatalog.CatalogFunctions;
+import io.nokv.sql.row.NullTests;
 import io.nokv.sql.row.RowPredicates;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.type.Dialect;
@@ -61,7 +62,7 @@ final class TreeRewriter extends SqlShuttle {
     private static final Set<SqlOperator> ASSOCIATIVE = Set.of(SqlStdOperatorTable.AND, SqlStdOperatorTable.OR,
             SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
     private static final List<Function<SqlCall, SqlNode>> COMPOSITE_VALUES = List.of(SetFunctions::rewrite,
-            ArrayExpressions::rewrite, RowPredicates::rewrite);
+            ArrayExpressions::rewrite, RowPredicates::rewrite, NullTests::counted);
     private SqlNode root;
 
     /** 54001 when the tree is too deep. */

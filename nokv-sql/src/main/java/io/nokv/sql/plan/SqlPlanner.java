@@ -14,6 +14,7 @@ import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.StatementFragments;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parameter.ParameterValidator;
@@ -275,7 +276,11 @@ public final class SqlPlanner {
                 return new Part(name, new ChangePart(change, query, null, name == null, null), rows, List.of());
             }
             int count = parsed.parameters().length();
-            Converted row = convert(ReturningClause.query(parsed, count, relations),
+            List<Column.Type> joined = rows.type == null
+                    ? List.of()
+                    : change.joinedColumns(RelOptUtil.getFieldTypeList(rows.type)).stream()
+                            .map(type -> DataTypes.of(type).id()).toList();
+            Converted row = convert(ReturningClause.query(parsed, count, joined, relations),
                     declared.subList(0, Math.min(declared.size(), count)));
             parameters = IntStream.range(0, count)
                     .mapToObj(i -> i < parameters.size() ? parameters.get(i) : Column.Type.NULL).toList();

@@ -23,6 +23,13 @@ public final class TempSequence {
         this.state = new State(definition.start(), false, null, 0);
     }
 
+    /** Returns a sequence that continues this one for a renamed table. */
+    public synchronized TempSequence ownedBy(String table) {
+        TempSequence moved = new TempSequence(definition.ownedBy(table, definition.name()));
+        moved.state = state;
+        return moved;
+    }
+
     public SequenceDefinition definition() {
         return definition;
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * that CASE, BETWEEN and other forms make of one call share its operator, and have one value for each row.
  */
 public final class VolatileCall extends SqlFunction implements SelfCompiled {
-    private static final Set<String> FUNCTIONS = Set.of("RANDOM", "SETSEED", "NEXTVAL", "CURRVAL", "SETVAL",
+    private static final Set<String> FUNCTIONS = Set.of("RANDOM", "GEN_RANDOM_UUID", "SETSEED", "NEXTVAL", "CURRVAL",
+            "SETVAL",
             "SET_CONFIG", "PG_SLEEP",
             "PG_CANCEL_BACKEND",
             "PG_TERMINATE_BACKEND");

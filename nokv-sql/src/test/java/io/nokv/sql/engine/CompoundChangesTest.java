@@ -172,7 +172,7 @@ final class CompoundChangesTest {
             assertEquals(1, sql.update(change, "/a/x"), change);
             assertEquals("42501", sql.state(change, "/a"), change);
         }
-        
+
         assertUnchanged();
     }
 

@@ -35,11 +35,15 @@ import org.junit.jupiter.api.Test;
 final class MutatedStatementsTest {
     private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(400, 30_000));
     private static final Pattern FOREIGN = Pattern
-            .compile("(?i:calcite)|EXPR\\$|\\$cor|\\$f\\d|RECORDTYPE|<[A-Z_]+[(>]|\\bjava\\.|Exception|\\bRe[lx][A-Z#]");
+            .compile(
+                    "(?i:calcite)|EXPR\\$|\\$cor|\\$f\\d|RECORDTYPE|<[A-Z_]+[(>]|\\bjava\\.|Exception|\\bRe[lx][A-Z#]");
     /** Statements that wait, that a mutation can make endless, or whose effects a rollback does not undo. */
-    private static final Pattern EXCLUDED = Pattern.compile("(?i).*(sleep|watch|snapshot|clone|restore|recursive|generate_series).*");
-    private static final Set<String> STRUCTURE = Set.of("SELECT", "FROM", "WHERE", "BY", "GROUP", "ORDER", "AS", "ON", "JOIN",
-            "WITH", "INTO", "SET", "INSERT", "UPDATE", "DELETE", "MERGE", "USING", "WHEN", "THEN", "CASE", "END", "VALUES", "IS");
+    private static final Pattern EXCLUDED = Pattern
+            .compile("(?i).*(sleep|watch|snapshot|clone|restore|recursive|generate_series).*");
+    private static final Set<String> STRUCTURE = Set.of("SELECT", "FROM", "WHERE", "BY", "GROUP", "ORDER", "AS", "ON",
+            "JOIN",
+            "WITH", "INTO", "SET", "INSERT", "UPDATE", "DELETE", "MERGE", "USING", "WHEN", "THEN", "CASE", "END",
+            "VALUES", "IS");
 
     /** A run of tokens that another of the same kind can replace. */
     private record Part(String kind, int start, int end) {}
@@ -104,7 +108,9 @@ final class MutatedStatementsTest {
             // A part of the same statement has names that are in scope.
             Part own = pick(parts.stream().filter(each -> each.kind.equals(part.kind)).toList(), random);
             sql = sql.substring(0, part.start)
-                    + (random.nextBoolean() && !own.equals(part) ? sql.substring(own.start, own.end) : pick(byKind.get(part.kind), random))
+                    + (random.nextBoolean() && !own.equals(part)
+                            ? sql.substring(own.start, own.end)
+                            : pick(byKind.get(part.kind), random))
                     + sql.substring(part.end);
         }
         return sql;

@@ -11,6 +11,7 @@ import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUnresolvedFunction;
+import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
@@ -63,5 +64,13 @@ final class Calls {
     /** Removes {@code pg_catalog.} from the name of a function, type or collation. */
     static SqlIdentifier unqualified(SqlIdentifier name) {
         return name.names.size() == 2 && name.names.getFirst().equals("pg_catalog") ? name.getComponent(1) : name;
+    }
+
+    /** Returns {@code row_number() OVER ()}. */
+    static SqlNode rowNumber(SqlParserPos position) {
+        SqlWindow window = SqlWindow.create(null, null, SqlNodeList.EMPTY, SqlNodeList.EMPTY,
+                SqlLiteral.createBoolean(false, position), null, null, null, SqlWindow.createExcludeNoOthers(position),
+                position);
+        return SqlStdOperatorTable.OVER.createCall(position, function("row_number", position), window);
     }
 }

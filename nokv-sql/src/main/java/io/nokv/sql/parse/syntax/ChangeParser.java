@@ -1,16 +1,22 @@
 package io.nokv.sql.parse.syntax;
 
+import com.google.common.collect.Iterables;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeClauses;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.TypeName;
+import io.nokv.sql.parse.TypeNames;
+import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDelete;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlInsert;
+import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlMerge;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
@@ -19,6 +25,7 @@ import org.apache.calcite.sql.SqlUpdate;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.util.Litmus;
 import org.jspecify.annotations.Nullable;
 
 /** The parser for INSERT, UPDATE, DELETE, MERGE and their RETURNING. */
@@ -157,6 +164,10 @@ final class ChangeParser {
 
     private void assignment(SqlNodeList columns, SqlNodeList values) {
         if (!in.is("(")) {
+            if (in.is(1, "[") && in.peek(2).kind() == Token.Kind.STRING && in.is(3, "]")) {
+                memberAssignment(columns, values);
+                return;
+            }
             columns.add(column());
             in.expect("=");
             values.add(queries.valueOrDefault());
@@ -165,7 +176,10 @@ final class ChangeParser {
         SqlNodeList targets = columns();
         in.expect("=");
         if (in.is("(") && queries.startsQuery(1)) {
-            throw in.unsupported("SET (columns) = (subquery)");
+            SqlNode query = queries.parenthesizedQuery();
+            columns.addAll(targets);
+            IntStream.range(0, targets.size()).forEach(i -> values.add(columnOf(query, i, targets.size())));
+            return;
         }
         SqlCall row = queries.row(true);
         if (row.operandCount() != targets.size()) {
@@ -173,6 +187,37 @@ final class ChangeParser {
         }
         columns.addAll(targets);
         values.addAll(row.getOperandList());
+    }
+
+    /** Reads {@code column['key'] = value}, which sets a member of a jsonb object. */
+    private void memberAssignment(SqlNodeList columns, SqlNodeList values) {
+        SqlIdentifier column = in.identifier();
+        SqlParserPos at = column.getParserPosition();
+        in.expect("[");
+        SqlNode key = SqlLiteral.createCharString(in.string(), at);
+        in.expect("]", "=");
+        int earlier = Iterables.indexOf(columns, each -> each.equalsDeep(column, Litmus.IGNORE));
+        SqlNode value = SqlStdOperatorTable.CONCAT.createCall(at,
+                earlier < 0
+                        ? Calls.function("coalesce", at, Trees.copy(column), SqlLiteral.createCharString("{}", at))
+                        : values.get(earlier),
+                Calls.function("jsonb_build_object", at, key,
+                        TypeNames.cast(queries.expressions().expression(), TypeName.of("jsonb", at), at)));
+        if (earlier < 0) {
+            columns.add(column);
+            values.add(value);
+        } else {
+            values.set(earlier, value);
+        }
+    }
+
+    /** Returns a subquery for one column of a query. */
+    private static SqlNode columnOf(SqlNode query, int index, int width) {
+        SqlParserPos at = query.getParserPosition();
+        List<SqlNode> alias = new ArrayList<>(List.of(Trees.copy(query), new SqlIdentifier("nokv_row", at)));
+        IntStream.range(0, width).forEach(i -> alias.add(new SqlIdentifier("nokv_" + i, at)));
+        return Calls.select(at, List.of(new SqlIdentifier("nokv_" + index, at)),
+                SqlStdOperatorTable.AS.createCall(at, alias));
     }
 
     private SqlNode delete(SqlParserPos start) {

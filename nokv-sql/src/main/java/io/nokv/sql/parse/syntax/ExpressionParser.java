@@ -1,6 +1,8 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.dataset.SelectionFunctions;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,10 +172,30 @@ final class ExpressionParser {
         return level != Precedence.NONE && isAlias(0) ? Precedence.NONE : level;
     }
 
+    /** Reads {@code bit(n)::integer}, the usual way to get a number from a hexadecimal hash. There are no values of type bit. */
+    private SqlNode bitsAsInteger(SqlNode text, SqlParserPos position) {
+        in.skip(2);
+        Long bits = in.integer();
+        in.expect(")");
+        in.skip(2);
+        TypeName type = types.type();
+        int width = type.dimensions() > 0
+                ? 0
+                : type.name().equals("int4") ? Integer.SIZE : type.name().equals("int8") ? Long.SIZE : 0;
+        if (bits == null || bits < 1 || bits > width) {
+            throw in.unsupported("type bit, other than in text::bit(n)::integer or text::bit(n)::bigint,", position);
+        }
+        return TypeNames.cast(Calls.function(SelectionFunctions.BITS, position, text, Calls.integer(bits, position),
+                Calls.integer(width, position)), type, position);
+    }
+
     private SqlNode infix(SqlNode left, Precedence level) {
         SqlParserPos position = in.position();
         if (in.isSymbols(0, "::")) {
             in.skip(2);
+            if (in.isAhead("BIT", "(") && in.is(3, ")") && in.isSymbols(4, "::")) {
+                return bitsAsInteger(left, position);
+            }
             return TypeNames.cast(left, types.type(), in.span(left.getParserPosition()));
         }
         if (in.is(Token.Kind.SYMBOL) || in.is("OPERATOR")) {

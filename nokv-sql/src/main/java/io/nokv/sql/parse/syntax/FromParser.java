@@ -5,6 +5,8 @@ import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.OperatorTable;
+import io.nokv.sql.parse.TypeName;
+import io.nokv.sql.parse.TypeNames;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +26,6 @@ import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSnapshot;
 import org.apache.calcite.sql.SqlTableFunction;
 import org.apache.calcite.sql.SqlUtil;
-import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
@@ -279,6 +280,9 @@ final class FromParser {
         if (call.getKind() == SqlKind.WITHIN_GROUP || call.getFunctionQuantifier() != null) {
             throw in.invalid("a function in FROM cannot have DISTINCT or ORDER BY", start);
         }
+        if (function.matches("jsonb?_to_record(set)?") && call.operandCount() == 1) {
+            return records(call.operand(0), function.endsWith("set"), start, explicitlyLateral || clause.items > 0);
+        }
         boolean numbered = in.acceptUnlisted("WITH", "ORDINALITY");
         if (function.equals("unnest") && call.operandCount() > 0) {
             return aliased((numbered ? SqlStdOperatorTable.UNNEST_WITH_ORDINALITY : SqlStdOperatorTable.UNNEST)
@@ -297,17 +301,40 @@ final class FromParser {
         return aliased(pivots.pivoted(lateral(rows, lateral, start)), isNamed ? ownName : null);
     }
 
+    /** Reads the column definitions of {@code jsonb_to_record} or {@code jsonb_to_recordset}, and returns a subquery that extracts the members. */
+    private SqlNode records(SqlNode json, boolean isSet, SqlParserPos at, boolean lateral) {
+        in.accept("AS");
+        SqlIdentifier alias = in.is("(") ? new SqlIdentifier("record", at) : in.label();
+        in.expect("(");
+        List<SqlNode> columns = in.list(() -> {
+            SqlIdentifier name = in.identifier();
+            TypeName type = new TypeParser(in).type();
+            if (type.dimensions() > 0) {
+                throw in.unsupported("an array in a column definition list", type.position());
+            }
+            return Calls.as(TypeNames.cast(
+                    Calls.function("jsonb_extract_path" + (type.name().startsWith("json") ? "" : "_text"), at,
+                            new SqlIdentifier("nokv_object", at), SqlLiteral.createCharString(name.getSimple(), at)),
+                    type, at), name);
+        });
+        in.expect(")");
+        SqlNode value = TypeNames.cast(json, TypeName.of("jsonb", at), at);
+        SqlNode objects = Calls.select(at,
+                List.of(Calls.as(isSet ? Calls.function("jsonb_array_elements", at, value) : value,
+                        new SqlIdentifier("nokv_object", at))),
+                null);
+        return withAlias(lateral(Calls.select(at, columns, Calls.as(objects, new SqlIdentifier("nokv_objects", at))),
+                lateral, at), List.of(alias));
+    }
+
     /** Reads the alias of a function WITH ORDINALITY, and returns a subquery that numbers the function's rows. */
     private SqlNode numbered(SqlNode rows, SqlIdentifier ownName, boolean lateral) {
         SqlParserPos position = rows.getParserPosition();
         List<SqlNode> alias = alias();
         SqlIdentifier table = alias.isEmpty() ? ownName : (SqlIdentifier) alias.getFirst();
-        SqlWindow window = SqlWindow.create(null, null, SqlNodeList.EMPTY, SqlNodeList.EMPTY,
-                SqlLiteral.createBoolean(false, position), null, null, null, SqlWindow.createExcludeNoOthers(position),
-                position);
-        SqlNode number = SqlStdOperatorTable.OVER.createCall(position, Calls.function("row_number", position), window);
         SqlNode query = Calls.select(position,
-                List.of(SqlIdentifier.star(position), Calls.as(number, new SqlIdentifier("ordinality", position))),
+                List.of(SqlIdentifier.star(position),
+                        Calls.as(Calls.rowNumber(position), new SqlIdentifier("ordinality", position))),
                 Calls.as(rows, table));
         return withAlias(lateral(query, lateral, position), alias.isEmpty() ? List.of(table) : alias);
     }

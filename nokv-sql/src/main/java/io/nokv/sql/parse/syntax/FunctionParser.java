@@ -109,7 +109,8 @@ final class FunctionParser {
         if (quantifier == null && in.isAhead("*", ")")) {
             arguments.add(SqlIdentifier.star(in.next().position()));
         } else if (quantifier != null || !in.is(")")) {
-            arguments.addAll(in.list(() -> argument(name.names.getLast().contains("json"))));
+            arguments.addAll(in.list(
+                    () -> argument(name.names.getLast().contains("json") || name.names.getLast().equals("count"))));
         }
         SqlNodeList order = !arguments.isEmpty() && in.is("ORDER") ? queries.orderBy() : null;
         String simpleName = name.isSimple() ? name.getSimple() : "";
@@ -120,6 +121,11 @@ final class FunctionParser {
         in.expect(")");
         SqlOperator ordered = OperatorTable.named(simpleName).stream()
                 .filter(operator -> operator.getSyntax() == SqlSyntax.ORDERED_FUNCTION).findFirst().orElse(null);
+        if (order == null && simpleName.equals("string_agg") && quantifier != null
+                && quantifier.getValue() == SqlSelectKeyword.DISTINCT) {
+            // PostgreSQL removes the duplicates by sorting, and users rely on the order.
+            order = SqlNodeList.of(Trees.copy(arguments.getFirst()));
+        }
         if (ordered != null && order != null) {
             arguments.add(order);
         }

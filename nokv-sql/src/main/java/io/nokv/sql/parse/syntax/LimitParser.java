@@ -2,17 +2,24 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.sql.dataset.SelectionFunctions;
 import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.RowChoice;
 import io.nokv.sql.parse.RowCounts;
+import io.nokv.sql.parse.TypeName;
+import io.nokv.sql.parse.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOrderBy;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlStarExclude;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +29,8 @@ final class LimitParser {
     private static final List<String[]> LOCK_STRENGTHS = List.of(new String[]{"FOR", "UPDATE"},
             new String[]{"FOR", "NO", "KEY", "UPDATE"}, new String[]{"FOR", "SHARE"},
             new String[]{"FOR", "KEY", "SHARE"});
+
+    private static final String ROW_NUMBER = "nokv_position";
 
     private final TokenStream in;
     private final ExpressionParser expressions;
@@ -61,7 +70,12 @@ final class LimitParser {
             return query;
         }
         SqlNode body = query;
-        List<SqlNode> keys = new ArrayList<>(order);
+        List<SqlNode> keys = new ArrayList<>();
+        // A row sorts by its fields.
+        order.forEach(key -> keys.addAll(key instanceof SqlCall row && row.getKind() == SqlKind.ROW
+                && row.getOperandList().stream().noneMatch(SqlLiteral.class::isInstance)
+                        ? row.getOperandList()
+                        : List.of(key)));
         if (query instanceof SqlOrderBy inner) {
             body = inner.query;
             SqlNode innerRows = LockingClauses.rows(inner.fetch);
@@ -78,6 +92,17 @@ final class LimitParser {
         }
         if (!keys.isEmpty() && body instanceof SqlSelect select && select.hasByClause()) {
             throw in.invalid("SELECT BY cannot be combined with ORDER BY", start);
+        }
+        if (hasSubquery(limits.rows) || hasSubquery(limits.offset)) {
+            if (limits.withTies || !limits.locks.isEmpty()) {
+                throw in.unsupported("a subquery in LIMIT or OFFSET together with WITH TIES or a locking clause",
+                        start);
+            }
+            return byRowNumber(
+                    keys.isEmpty()
+                            ? body
+                            : new SqlOrderBy(start, body, new SqlNodeList(keys, SqlParserPos.sum(keys)), null, null),
+                    limits, start);
         }
         if (!limits.locks.isEmpty()) {
             requireLockable(body, limits, start);
@@ -168,6 +193,34 @@ final class LimitParser {
     }
 
     private @Nullable SqlNode count(String clause) {
-        return RowCounts.simplified(expressions.expression(), clause);
+        SqlNode count = expressions.expression();
+        return hasSubquery(count) ? count : RowCounts.simplified(count, clause);
+    }
+
+    private static boolean hasSubquery(@Nullable SqlNode count) {
+        return count != null && SqlUtil.containsCall(count, call -> call.isA(SqlKind.QUERY));
+    }
+
+    /** Returns a query that numbers the rows and filters them. The planner cannot run a subquery inside a limit. */
+    private static SqlNode byRowNumber(SqlNode sorted, Limits limits, SqlParserPos at) {
+        SqlNode numbered = Calls.select(at,
+                List.of(SqlIdentifier.star(at), Calls.as(Calls.rowNumber(at), new SqlIdentifier(ROW_NUMBER, at))),
+                Calls.as(sorted, new SqlIdentifier("nokv_sorted", at)));
+        SqlSelect select = Calls.select(at,
+                List.of(new SqlStarExclude(at, SqlIdentifier.star(at),
+                        SqlNodeList.of(new SqlIdentifier(ROW_NUMBER, at)))),
+                Calls.as(numbered, new SqlIdentifier("nokv_numbered_rows", at)));
+        select.setWhere(Calls.function(SelectionFunctions.WITHIN_LIMIT, at, new SqlIdentifier(ROW_NUMBER, at),
+                bigint(limits.offset, at), bigint(limits.rows, at)));
+        return select;
+    }
+
+    private static SqlNode bigint(@Nullable SqlNode count, SqlParserPos at) {
+        return TypeNames.cast(count == null
+                ? SqlLiteral.createNull(at)
+                : count instanceof SqlCall call && call.getOperator().equals(RowCounts.COMPUTED)
+                        ? call.operand(0)
+                        : count,
+                TypeName.of("int8", at), at);
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.sql.parse.syntax;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.TypeName;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ final class RelationStatementParser {
     private static final Set<String> MODIFIERS = Keywords.words("OR REPLACE GLOBAL LOCAL TEMP TEMPORARY");
     private static final Set<String> OTHER_CONSTRAINTS = Keywords
             .words("CHECK REFERENCES FOREIGN COLLATE DEFERRABLE");
+    private static final Set<String> LIKE_OPTIONS = Keywords
+            .words("ALL DEFAULTS INDEXES CONSTRAINTS COMMENTS COMPRESSION STATISTICS STORAGE");
     private static final Map<String, String> SERIALS = Map.of("SMALLSERIAL", "smallint", "SERIAL2", "smallint",
             "SERIAL",
             "integer", "SERIAL4", "integer", "BIGSERIAL", "bigint", "SERIAL8", "bigint");
@@ -36,10 +39,10 @@ final class RelationStatementParser {
         this.in = in;
     }
 
-    /** Returns whether TRUNCATE or ANALYZE comes next, or CREATE or DROP of a table, a sequence or a view. */
+    /** Returns whether ALTER TABLE, TRUNCATE or ANALYZE comes next, or CREATE or DROP of a table, a sequence or a view. */
     boolean applies() {
         if (!in.is("CREATE") && !in.is("DROP")) {
-            return in.is("TRUNCATE") || in.is("ANALYZE") || in.is("ANALYSE");
+            return in.isAhead("ALTER", "TABLE") || in.is("TRUNCATE") || in.is("ANALYZE") || in.is("ANALYSE");
         }
         int at = 1;
         while (in.is("CREATE") && at <= MODIFIERS.size() && MODIFIERS.contains(in.peek(at).key())) {
@@ -55,6 +58,15 @@ final class RelationStatementParser {
             boolean restarts = !in.accept("CONTINUE", "IDENTITY") && in.accept("RESTART", "IDENTITY");
             behavior();
             return new RelationStatement.Truncate(names, restarts);
+        }
+        if (in.accept("ALTER", "TABLE")) {
+            boolean ifExists = in.accept("IF", "EXISTS");
+            in.acceptUnlisted("ONLY");
+            RelationStatement.Name name = name(in);
+            List<Alteration> alterations = new ArrayList<>(
+                    in.<List<Alteration>>list(this::alteration).stream().flatMap(List::stream).toList());
+            keys.forEach(key -> alterations.add(new Alteration.AddKey(key)));
+            return new RelationStatement.AlterTable(name, ifExists, alterations);
         }
         if (in.accept("ANALYZE") || in.accept("ANALYSE")) {
             return analyze();
@@ -111,6 +123,84 @@ final class RelationStatementParser {
                     .failure(statement + " is not supported", start).withHint("use " + remedy);
         }
         return name;
+    }
+
+    /** Reads one action of ALTER TABLE. A new key is added to {@link #keys} instead. */
+    private List<Alteration> alteration() {
+        SqlParserPos start = in.position();
+        if (in.accept("ADD")) {
+            in.reject("CHECK", "(");
+            in.reject("FOREIGN", "KEY");
+            if (!in.accept("COLUMN") && key(null)) {
+                return List.of();
+            }
+            boolean ifNotExists = in.accept("IF", "NOT", "EXISTS");
+            return List.of(new Alteration.AddColumn(column(), ifNotExists));
+        }
+        if (in.accept("RENAME", "TO")) {
+            return List.of(new Alteration.RenameTable(columnName()));
+        }
+        String verb = in.key();
+        if (!Set.of("DROP", "RENAME", "ALTER").contains(verb) || in.is(1, "CONSTRAINT")) {
+            throw in.isName(0) || in.is(1, "CONSTRAINT")
+                    ? in.unsupported("this form of ALTER TABLE", start)
+                    : in.error("ADD, DROP, RENAME or ALTER");
+        }
+        in.next();
+        in.accept("COLUMN");
+        boolean ifExists = verb.equals("DROP") && in.accept("IF", "EXISTS");
+        String column = columnName();
+        if (verb.equals("DROP")) {
+            behavior();
+            return List.of(new Alteration.DropColumn(column, ifExists));
+        }
+        if (verb.equals("RENAME")) {
+            in.expect("TO");
+            return List.of(new Alteration.RenameColumn(column, columnName()));
+        }
+        return List.of(columnAlteration(column));
+    }
+
+    private Alteration columnAlteration(String column) {
+        if (in.accept("TYPE") || in.accept("SET", "DATA", "TYPE")) {
+            return new Alteration.SetType(column, type(column), in.accept("USING") ? expression() : null);
+        }
+        boolean sets = !in.accept("DROP");
+        if (sets) {
+            in.expect("SET");
+        }
+        if (in.accept("DEFAULT")) {
+            return new Alteration.SetDefault(column, sets ? expression() : null);
+        }
+        in.expect("NOT", "NULL");
+        return new Alteration.SetNotNull(column, sets);
+    }
+
+    private String columnName() {
+        return lower(in.identifier().getSimple());
+    }
+
+    /** Reads an expression, and returns its text. */
+    private String expression() {
+        Token first = in.peek();
+        new QueryParser(in).expressions().expression();
+        return in.textFrom(first);
+    }
+
+    private RelationStatement.Like like() {
+        RelationStatement.Name table = name(in);
+        boolean defaults = false;
+        boolean indexes = false;
+        while (in.is("INCLUDING") || in.is("EXCLUDING")) {
+            boolean including = in.next().key().equals("INCLUDING");
+            if (!LIKE_OPTIONS.contains(in.key())) {
+                throw in.error("ALL, DEFAULTS or INDEXES");
+            }
+            String option = in.next().key();
+            defaults = (option.equals("ALL") || option.equals("DEFAULTS")) ? including : defaults;
+            indexes = (option.equals("ALL") || option.equals("INDEXES")) ? including : indexes;
+        }
+        return new RelationStatement.Like(table, defaults, indexes);
     }
 
     private RelationStatement analyze() {
@@ -221,15 +311,16 @@ final class RelationStatementParser {
         }
         in.expect("(");
         List<RelationStatement.ColumnSpec> columns = new ArrayList<>();
-        do {
+        RelationStatement.Like like = in.acceptUnlisted("LIKE") ? like() : null;
+        for (boolean first = like == null; first || in.accept(","); first = false) {
             element(columns);
             in.limit(columns.size(), MAX_COLUMNS, "columns");
-        } while (in.accept(","));
-        if (columns.isEmpty()) {
+        }
+        if (columns.isEmpty() && like == null) {
             throw in.unsupported("a table without columns", start);
         }
         in.expect(")");
-        return new RelationStatement.CreateTable(name, ifNotExists, columns, keys, onCommit());
+        return new RelationStatement.CreateTable(name, ifNotExists, columns, keys, onCommit(), like);
     }
 
     private void element(List<RelationStatement.ColumnSpec> columns) {
@@ -259,7 +350,7 @@ final class RelationStatementParser {
     }
 
     private RelationStatement.ColumnSpec column() {
-        String name = lower(in.identifier().getSimple());
+        String name = columnName();
         String serial = SERIALS.get(in.key());
         in.skip(serial == null ? 0 : 1);
         String type = serial == null ? type(name) : serial;
@@ -278,9 +369,7 @@ final class RelationStatementParser {
             if (in.accept("NOT", "NULL")) {
                 notNull = true;
             } else if (in.accept("DEFAULT")) {
-                Token expression = in.peek();
-                new QueryParser(in).expressions().expression();
-                initial = in.textFrom(expression);
+                initial = expression();
             } else if (in.accept("GENERATED")) {
                 always = !in.accept("BY", "DEFAULT");
                 sequence = identity(name, type, always, position);

@@ -13,6 +13,7 @@ import io.nokv.sql.exec.aggregate.IntervalSum;
 import io.nokv.sql.exec.aggregate.ModeAccumulator;
 import io.nokv.sql.exec.aggregate.PartitionedAggregate;
 import io.nokv.sql.exec.aggregate.Percentile;
+import io.nokv.sql.exec.aggregate.Regression;
 import io.nokv.sql.exec.aggregate.WholeAverage;
 import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.expr.DataTypes;
@@ -260,6 +261,7 @@ public final class AggregateLowering {
                     Percentile.of(name.startsWith("PERCENTILE_CONT"), name.endsWith("DESC"), DataTypes.of(
                             Objects.requireNonNullElse(DataTypes.of(type).id().element(), DataTypes.of(type).id())));
                 case "MODE", "MODE DESC" -> () -> new ModeAccumulator(name.endsWith("DESC"));
+                case String pairs when Regression.NAMES.contains(pairs) -> () -> new Regression(pairs);
                 case "EVERY", "BOOL_AND" -> Accumulators.extreme(false);
                 case "SOME", "BOOL_OR" -> Accumulators.extreme(true);
                 default -> throw SqlState.NOT_SUPPORTED.failure("aggregate function " + name + " is not supported");

@@ -88,7 +88,7 @@ final class EverydayStatementsTest {
         postgres.run(
                 """
                         CREATE TABLE files (path text PRIMARY KEY, name text GENERATED ALWAYS AS (substring(path FROM '[^/]*$')) STORED,
-                            extension text GENERATED ALWAYS AS (coalesce(substring(path FROM '\\.([^./]*)$'), '')) STORED,
+                            extension text GENERATED ALWAYS AS (substring(path FROM '\\.([^./]*)$')) STORED,
                             depth int GENERATED ALWAYS AS (length(path) - length(replace(path, '/', ''))) STORED,
                             type text DEFAULT 'FILE', size bigint DEFAULT 0, mode int DEFAULT 420, uid bigint DEFAULT 0,
                             gid bigint DEFAULT 0, mtime timestamptz DEFAULT now(), xattrs jsonb DEFAULT '{}')""",
