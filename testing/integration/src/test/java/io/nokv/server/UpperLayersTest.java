@@ -88,7 +88,9 @@ class UpperLayersTest {
         }
         assertTrue(adapters.removeAll(Set.of("fsmeta.client", "fsmeta.grpc", "fsmeta.grpc.wire", "raft.admin",
                 "raft.node", "raft.transport", "server.cli", "server.cli.cluster", "server.cli.support",
-                "server.cluster", "server.peer", "server.standalone", "server.tls")));
+                "server.cluster", "server.cluster.admin", "server.cluster.transport", "server.peer",
+                "server.supervisor",
+                "server.tls")));
         assertEquals(Set.of(), adapters);
     }
 

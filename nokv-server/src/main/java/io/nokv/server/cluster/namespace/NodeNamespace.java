@@ -21,7 +21,6 @@ import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.layout.VersionedKey;
-import io.nokv.proto.cluster.v1.LookAtUsersRequest;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.Exposure;
@@ -167,8 +166,7 @@ public final class NodeNamespace implements AutoCloseable {
             long root = kv.router().locate(Bytes.EMPTY, Patience.ofClient(ports, nodes::isIsolated)).leader();
             Map<Long, String> all = root == membership.id() ? gateways.live() : gateways.liveAt(root);
             all.remove(membership.id());
-            return !nodes.askAll(all, gateway -> gateway.lookAtUsers(LookAtUsersRequest.getDefaultInstance()))
-                    .containsValue(null);
+            return nodes.lookAtUsersOfGateways(all);
         } catch (NokvException _) {
             return false;
         }

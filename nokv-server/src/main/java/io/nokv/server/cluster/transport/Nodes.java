@@ -211,6 +211,12 @@ public final class Nodes implements Peers {
         return answers.stream().allMatch(Future::resultNow);
     }
 
+    /** Returns whether every one of these gateways has read the users again. */
+    public boolean lookAtUsersOfGateways(Map<Long, String> addresses) {
+        return !askAll(addresses, gateway -> gateway.lookAtUsers(LookAtUsersRequest.getDefaultInstance()))
+                .containsValue(null);
+    }
+
     private boolean lookAtUsers(String address) {
         try {
             at(address, ANSWER_MILLIS / 3).lookAtUsers(LookAtUsersRequest.getDefaultInstance());
