@@ -26,9 +26,11 @@ record Answer(List<String> rows, String state, String message) {
             }
             statement.setMaxRows(MOST_ROWS + 1);
             bind(statement, query);
-            try (ResultSet result = statement.executeQuery()) {
-                return rows(result, query.kind().equals(Queries.ORDERED));
+            if (query.kind().equals(CountedQueries.COUNTED)) {
+                of(connection, Tree.text(CountedQueries.RESET));
+                return rows(statement, false).after(of(connection, Tree.text(CountedQueries.COUNT)).rows + " calls");
             }
+            return rows(statement, query.kind().equals(Queries.ORDERED));
         } catch (SQLException failure) {
             return new Answer(List.of(), String.valueOf(failure.getSQLState()), failure.getMessage());
         }
@@ -38,14 +40,22 @@ record Answer(List<String> rows, String state, String message) {
         connection.setAutoCommit(false);
         try {
             bind(statement, change);
-            int changed = statement.executeUpdate();
+            String changed = statement.execute()
+                    ? rows(statement.getResultSet(), false).rows + " returned"
+                    : statement.getUpdateCount() + " changed";
             try (Statement read = connection.createStatement(); ResultSet left = read.executeQuery(Changes.STATE)) {
                 Answer answer = rows(left, false);
-                return answer.after(changed + " changed");
+                return answer.after(changed);
             }
         } finally {
             connection.rollback();
             connection.setAutoCommit(true);
+        }
+    }
+
+    private static Answer rows(PreparedStatement query, boolean ordered) throws SQLException {
+        try (ResultSet result = query.executeQuery()) {
+            return rows(result, ordered);
         }
     }
 

@@ -47,10 +47,18 @@ final class OtherEngine implements AutoCloseable {
         boolean change = query.kind().equals(Changes.CHANGE);
         session.setAutoCommit(!change);
         try {
+            if (query.kind().equals(CountedQueries.COUNTED)) {
+                rows(CountedQueries.RESET, List.of());
+                return Answer.of(rows(query.sql(), query.parameters()), false)
+                        .after(rows(CountedQueries.COUNT, List.of()) + " calls");
+            }
             if (!change) {
                 return Answer.of(rows(query.sql(), query.parameters()), query.kind().equals(Queries.ORDERED));
             }
-            String changed = rows(query.sql(), query.parameters()).getFirst();
+            List<String> result = rows(query.sql(), query.parameters());
+            String changed = session.prepare(query.sql()).columns().isEmpty()
+                    ? result.getFirst()
+                    : Answer.of(result, false).rows() + " returned";
             return Answer.of(rows(Changes.STATE, List.of()), false).after(changed);
         } catch (SqlFailure failure) {
             return new Answer(List.of(), failure.sqlState(), failure.getMessage());
@@ -70,7 +78,7 @@ final class OtherEngine implements AutoCloseable {
             });
         }
         try (SqlResult result = session.execute(prepared, values, ++statements, Answer.MOST_ROWS + 1, LIMIT_MILLIS)) {
-            if (result.updateCount() >= 0) {
+            if (prepared.columns().isEmpty()) {
                 return List.of(result.updateCount() + " changed");
             }
             List<String> rows = new ArrayList<>();

@@ -21,13 +21,13 @@ final class Rows {
     private static final Map<String, String> TYPES = Map.of("VARBINARY", "BYTEA", "DOUBLE", "DOUBLE PRECISION");
 
     private static final String COMMON_COLUMNS = "parent, name, inode, type, size, mode, uid, gid, link_count, mtime";
-    /** The statements that give a session the temporary table {@code kept}, a copy of {@code entries}, and the view {@code small}. */
+    /** The statements that give a session the temporary table {@code kept}, a copy of {@code entries}, the view {@code small} and a sequence. */
     static final List<String> TEMPORARY = List.of(
             "CREATE TEMP TABLE kept (parent bigint, name varchar, inode bigint DEFAULT 0,"
                     + " type varchar DEFAULT 'FILE', size bigint NOT NULL, mode bigint NOT NULL, uid bigint NOT NULL, gid bigint,"
                     + " link_count bigint DEFAULT 1, mtime timestamptz, PRIMARY KEY (parent, name))",
             "INSERT INTO kept SELECT " + COMMON_COLUMNS + " FROM entries",
-            "CREATE TEMP VIEW small AS SELECT " + COMMON_COLUMNS + " FROM entries WHERE size < 600");
+            "CREATE TEMP VIEW small AS SELECT " + COMMON_COLUMNS + " FROM entries WHERE size < 600", CountedQueries.CREATE);
 
     private Rows() {}
 
