@@ -21,9 +21,11 @@ import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlOperatorBinding;
 import org.apache.calcite.sql.fun.SqlBasicAggFunction;
 import org.apache.calcite.sql.type.OperandTypes;
+import org.apache.calcite.sql.type.ReturnTypes;
 import org.apache.calcite.sql.type.SqlOperandCountRanges;
 import org.apache.calcite.sql.type.SqlOperandTypeChecker;
 import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.apache.calcite.util.Optionality;
 
 /** The aggregates whose result types follow PostgreSQL's rules: sums, averages and variances. */
 public final class Aggregates {
@@ -53,7 +55,7 @@ public final class Aggregates {
             spread("STDDEV", SqlKind.STDDEV_SAMP), spread("STDDEV_SAMP", SqlKind.STDDEV_SAMP),
             spread("STDDEV_POP", SqlKind.STDDEV_POP),
             spread("VARIANCE", SqlKind.VAR_SAMP), spread("VAR_SAMP", SqlKind.VAR_SAMP),
-            spread("VAR_POP", SqlKind.VAR_POP));
+            spread("VAR_POP", SqlKind.VAR_POP), joined("STRING_AGG"), joined("LISTAGG"));
 
     private Aggregates() {}
 
@@ -72,6 +74,12 @@ public final class Aggregates {
         return SqlBasicAggFunction.create(name, kind,
                 binding -> binding.getTypeFactory().createTypeWithNullability(mean(binding), true),
                 OperandTypes.NUMERIC);
+    }
+
+    /** Calcite's own functions claim that the result for no rows is not NULL, and so {@code coalesce} around them would be removed. */
+    private static SqlAggFunction joined(String name) {
+        return SqlBasicAggFunction.create(name, SqlKind.LISTAGG, ReturnTypes.ARG0_FORCE_NULLABLE, OperandTypes.STRING.or(OperandTypes.STRING_STRING))
+                .withGroupOrder(Optionality.OPTIONAL);
     }
 
     private static RelDataType orNull(SqlOperatorBinding binding, RelDataType type) {

@@ -85,7 +85,7 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
         }
         operators.addAll(Aggregates.all());
         operators.addAll(List.of(SqlLibraryOperators.ILIKE, SqlLibraryOperators.NOT_ILIKE, SqlLibraryOperators.BOOL_AND,
-                SqlLibraryOperators.BOOL_OR, SqlLibraryOperators.STRING_AGG));
+                SqlLibraryOperators.BOOL_OR));
         operators.add(FunctionOperator.PATH_OF);
         operators.add(FunctionOperator.INODE_OF);
         operators.addAll(FunctionOperator.all());

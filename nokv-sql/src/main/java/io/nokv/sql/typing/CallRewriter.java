@@ -110,7 +110,7 @@ final class CallRewriter extends SqlShuttle {
                 TypedCall.isUntypedLiteral(operands.get(0)) ? between(name, call) : function(name, call);
             case OVERLAPS -> call.getOperator().createCall(pos, operands.stream().map(this::withEnd).toList());
             case FILTER ->
-                call.getOperator().createCall(pos, guarded(withinGroup(operands.get(0)), condition(operands.get(1))),
+                call.getOperator().createCall(pos, guarded(operands.get(0), condition(operands.get(1))),
                         condition(operands.get(1)));
             case SELECT -> withConditions((SqlSelect) call);
             case AND, OR, NOT, IS_TRUE, IS_NOT_TRUE, IS_FALSE, IS_NOT_FALSE -> withConditions(call);
@@ -232,19 +232,6 @@ final class CallRewriter extends SqlShuttle {
 
     private static boolean isUntyped(SqlNode node) {
         return TypedCall.isUntypedLiteral(node) || node instanceof SqlDynamicParam;
-    }
-
-    /** Moves the ORDER BY of STRING_AGG out of its operands, where Calcite's FILTER would try to type it. */
-    private static SqlNode withinGroup(SqlNode aggregate) {
-        if (!(aggregate instanceof SqlCall call) || call.getKind() != SqlKind.STRING_AGG
-                || !(call.getOperandList().getLast() instanceof SqlNodeList order)) {
-            return aggregate;
-        }
-        SqlParserPos pos = call.getParserPosition();
-        return SqlStdOperatorTable.WITHIN_GROUP.createCall(pos,
-                SqlStdOperatorTable.LISTAGG.createCall(call.getFunctionQuantifier(), pos,
-                        call.getOperandList().subList(0, call.operandCount() - 1)),
-                order);
     }
 
     /** Keeps an aggregate's argument from being computed for the rows that its FILTER rejects, where it might fail. */

@@ -50,7 +50,7 @@ final class QueryCoercion extends TypeCoercionImpl {
             if (switch (binding.getOperator().getKind()) {
                 case BIT_AND, BIT_OR, BIT_XOR -> families.get(i) == SqlTypeFamily.INTEGER
                         && LegacyArguments.toInteger(binding, i);
-                case LISTAGG, STRING_AGG -> LegacyArguments.toText(binding, i);
+                case LISTAGG -> LegacyArguments.toText(binding, i);
                 default -> false;
             }) {
                 converted.set(i, validator.getValidatedNodeType(binding.getCall().operand(i)));

@@ -252,7 +252,7 @@ public final class AggregateLowering {
             case VAR_SAMP -> moments(exact, true, true, false);
             case ANY_VALUE, FIRST_VALUE -> Accumulators.first();
             case SINGLE_VALUE -> Accumulators.singleValue();
-            case LISTAGG, STRING_AGG -> Accumulators.joined();
+            case LISTAGG -> Accumulators.joined();
             case BIT_AND -> Accumulators.bits(0);
             case BIT_OR -> Accumulators.bits(1);
             case BIT_XOR -> Accumulators.bits(2);
