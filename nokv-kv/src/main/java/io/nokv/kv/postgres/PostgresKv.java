@@ -1,6 +1,5 @@
 package io.nokv.kv.postgres;
 
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.Fence;
@@ -9,22 +8,15 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.Staging;
-import io.nokv.kv.client.BackgroundWork;
-import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
-import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommitSequencer;
-import io.nokv.kv.store.CommittedChanges;
-import io.nokv.kv.store.WriteSet;
-import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A transactional store in a PostgreSQL database, which this process serves alone. Thread-safe. Calls after {@link #close} are CLOSED. */
-public final class PostgresKv implements LeasedStore {
+public final class PostgresKv extends LeasedStore {
     private static final System.Logger LOG = System.getLogger(PostgresKv.class.getName());
 
     /** Rows that expire are promised no more than this. */
@@ -34,7 +26,6 @@ public final class PostgresKv implements LeasedStore {
     private final Connections connections;
     private final KnownRows known;
     private final ExclusiveLease lease;
-    private final LeaseRenewer renewer;
     private final ExclusiveCommits writer;
     private final TimestampOracle oracle;
     private final Lifetimes lifetimes;
@@ -45,20 +36,15 @@ public final class PostgresKv implements LeasedStore {
     private final LargeTransactions commits;
     private final Staging staging;
     private final ChangeMarks marks;
-    private final BackgroundWork background;
-    private final PeriodicTasks tasks;
     private volatile Timestamp forgotten;
-    private volatile boolean closed;
 
     private PostgresKv(Connections connections, KnownRows known, ExclusiveLease lease, KvOptions options, Ports ports) {
+        super(lease);
         ExclusiveLease.Beginning beginning = lease.beginning();
         this.connections = connections;
         this.known = known;
         this.lease = lease;
         this.options = options;
-        this.background = new BackgroundWork(ports.scheduler());
-        this.tasks = new PeriodicTasks(ports.scheduler(), background);
-        this.renewer = new LeaseRenewer(connections, lease, background, ports);
         this.oracle = TimestampOracle.open(lease.timestamps(), ports.clock(),
                 ports.scheduler(), options.timestampWindowMillis());
         this.lifetimes = new Lifetimes(oracle, ports.clock(), beginning.lifetimeMillis(),
@@ -90,28 +76,13 @@ public final class PostgresKv implements LeasedStore {
     public static PostgresKv open(PostgresAddress address, String password, long cacheBytes, String place,
             KvOptions options, Ports ports, Consumer<String> whenLost) {
         Connections connections = new Connections(address, password, ports);
-        ExclusiveLease lease = null;
-        try {
-            connections.call(connection -> {
-                Schema.prepare(connection);
-                return null;
-            });
-            lease = ExclusiveLease.take(connections, ports, place, whenLost);
+        return open(connections, () -> ExclusiveLease.take(connections, ports, place, whenLost), lease -> {
             PostgresKv kv = new PostgresKv(connections, new KnownRows(cacheBytes), lease, options, ports);
             kv.tasks.repeat(ExclusiveLease.RENEWAL_NANOS, "postgres-lease", kv::renewLease);
             kv.tasks.repeat(options.safePointIntervalMillis() * 1_000_000L, "postgres-garbage", kv::collectGarbage);
             kv.commits.start(kv.tasks);
             return kv;
-        } catch (RuntimeException | Error e) {
-            try (connections) {
-                if (lease != null) {
-                    lease.release(0);
-                }
-            } catch (NokvException notReleased) {
-                e.addSuppressed(notReleased);
-            }
-            throw e;
-        }
+        }, lease -> lease.release(0));
     }
 
     private void renewLease() {
@@ -131,19 +102,6 @@ public final class PostgresKv implements LeasedStore {
     }
 
     @Override
-    public void requireOpen() {
-        if (closed) {
-            throw new NokvException(FailureCode.CLOSED, "the store is closed");
-        }
-        renewer.require();
-    }
-
-    @Override
-    public @Nullable String reasonNotReady() {
-        return renewer.reasonNotReady();
-    }
-
-    @Override
     public boolean wasTakenOver() {
         return lease.wasTakenOver();
     }
@@ -158,22 +116,11 @@ public final class PostgresKv implements LeasedStore {
     }
 
     @Override
-    public RowReader readerAt(Timestamp version) {
-        requireOpen();
-        safePoint.check(version);
-        requireNotAhead(version);
-        awaitReadable(version);
-        return readerAtReadVersion(version);
-    }
-
-    private void requireNotAhead(Timestamp version) {
+    void awaitReadable(Timestamp version) {
         if (oracle.isAhead(version)) {
             throw NokvException.invalid("cannot read version " + version.value()
                     + ", which is in the future; the current version is " + oracle.current().value());
         }
-    }
-
-    private void awaitReadable(Timestamp version) {
         sequencer.awaitReadable(version);
         lease.requireResolved();
     }
@@ -188,12 +135,19 @@ public final class PostgresKv implements LeasedStore {
         return marks;
     }
 
-    /** Nothing is visible before it is durable, so {@code ordered} hears nothing. */
+    @Override
+    LargeTransactions commits() {
+        return commits;
+    }
 
     @Override
-    public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
-        requireOpen();
-        return commits.commit(writes);
+    SafePoint localSafePoint() {
+        return safePoint;
+    }
+
+    @Override
+    Timestamp forgotten() {
+        return forgotten;
     }
 
     @Override
@@ -202,43 +156,13 @@ public final class PostgresKv implements LeasedStore {
     }
 
     @Override
-    public SafePoint.Hold hold(Timestamp version, String holder) {
-        requireOpen();
-        return safePoint.hold(version, holder);
-    }
-
-    @Override
     public Timestamp retainedFrom() {
         return Timestamp.min(Timestamp.ofMillis(lifetimes.now() - options.retentionMillis()), readVersion());
     }
 
     @Override
-    public Timestamp safePoint() {
-        return safePoint.get();
-    }
-
-    @Override
-    public List<SafePoint.Hold> holds() {
-        return safePoint.holds();
-    }
-
-    @Override
     public void listen(CommitListener listener) {
         sequencer.listen(listener);
-    }
-
-    @Override
-    public CommittedChanges changes(Timestamp after, Timestamp last) {
-        requireOpen();
-        requireNotAhead(last);
-        awaitReadable(last);
-        return new PostgresChanges(lease, () -> forgotten, after, last);
-    }
-
-    /** There is no index by version, which every change would pay for. */
-    @Override
-    public KeyCursor changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last) {
-        return null;
     }
 
     /** Moves the safe point as far as retention and holds allow, and deletes what lies below. Happens by itself from time to time. */
@@ -254,34 +178,18 @@ public final class PostgresKv implements LeasedStore {
         }
     }
 
-    /** Waits for work in the background and lets a successor begin at once. Idempotent. */
     @Override
-    public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        tasks.close();
-        commits.close();
-        renewer.close();
-        try {
-            background.awaitIdle();
-            lease.beginClosing();
-            lease.setLifetime(lifetimes.now());
-            if (lease.endReason() == null) {
-                oracle.close();
-                lease.release(0);
-            } else {
-                long unused = lease.timestamps().load() + 1;
-                expireLostCursors(unused);
-                lease.release(unused);
-            }
-        } catch (NokvException e) {
-            // A successor waits until the lease expires, and starts above every timestamp that was issued.
-            LOG.log(System.Logger.Level.DEBUG,
-                    "cannot release this server's lease on the PostgreSQL store during shutdown", e);
-        } finally {
-            connections.close();
+    void release() {
+        background.awaitIdle();
+        lease.beginClosing();
+        lease.setLifetime(lifetimes.now());
+        if (lease.endReason() == null) {
+            oracle.close();
+            lease.release(0);
+        } else {
+            long unused = lease.timestamps().load() + 1;
+            expireLostCursors(unused);
+            lease.release(unused);
         }
     }
 

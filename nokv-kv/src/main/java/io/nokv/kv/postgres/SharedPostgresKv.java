@@ -1,6 +1,5 @@
 package io.nokv.kv.postgres;
 
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
@@ -9,14 +8,9 @@ import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.Staging;
-import io.nokv.kv.client.BackgroundWork;
-import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
-import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.store.CommitListener;
-import io.nokv.kv.store.CommittedChanges;
-import io.nokv.kv.store.WriteSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A transactional store in a PostgreSQL database that several active servers change at once. The servers coordinate through the database alone,
  * and cache no rows. Thread-safe. Calls after {@link #close} are CLOSED.
  */
-public final class SharedPostgresKv implements LeasedStore {
-    private static final System.Logger LOG = System.getLogger(SharedPostgresKv.class.getName());
-
+public final class SharedPostgresKv extends LeasedStore {
     /** How often an idle server learns of changed topics. */
     private static final long TOPICS_NANOS = 200_000_000L;
     /** How often a server with watchers checks for the commits of others. */
@@ -37,9 +29,6 @@ public final class SharedPostgresKv implements LeasedStore {
     private static final long SKEW_MILLIS = 1_000;
 
     private final SharedLease lease;
-    private final BackgroundWork background;
-    private final PeriodicTasks tasks;
-    private final LeaseRenewer renewer;
     private final ReadVersions versions;
     private final SharedSafePoint safePoint;
     private final Claims claims;
@@ -47,14 +36,11 @@ public final class SharedPostgresKv implements LeasedStore {
     private final Staging staging;
     private final KnownRows noCache = new KnownRows(0);
     private volatile @Nullable Supplier<Timestamp> oldestSnapshot;
-    private volatile boolean closed;
 
     private SharedPostgresKv(SharedLease lease, KvOptions options) {
+        super(lease);
         Ports ports = lease.ports;
         this.lease = lease;
-        this.background = new BackgroundWork(ports.scheduler());
-        this.tasks = new PeriodicTasks(ports.scheduler(), background);
-        this.renewer = new LeaseRenewer(lease.connections, lease, background, ports);
         this.versions = new ReadVersions(lease);
         this.safePoint = new SharedSafePoint(lease, versions, options.retentionMillis());
         this.claims = new Claims(lease);
@@ -76,26 +62,12 @@ public final class SharedPostgresKv implements LeasedStore {
     public static SharedPostgresKv open(PostgresAddress address, @Nullable String password, SharedOptions shared,
             KvOptions options, Ports ports, Consumer<String> whenLost) {
         Connections connections = new Connections(address, password, ports);
-        SharedLease lease = null;
-        try {
-            connections.call(connection -> {
-                Schema.prepare(connection);
-                return true;
-            });
-            lease = SharedLease.join(connections, ports, shared, options.longestPromiseMillis(), whenLost);
-            SharedPostgresKv kv = new SharedPostgresKv(lease, options);
-            kv.startTasks(shared.renewalNanos(), options.safePointIntervalMillis() * 1_000_000L);
-            return kv;
-        } catch (RuntimeException | Error e) {
-            try (connections) {
-                if (lease != null) {
-                    lease.release();
-                }
-            } catch (NokvException notReleased) {
-                e.addSuppressed(notReleased);
-            }
-            throw e;
-        }
+        return open(connections,
+                () -> SharedLease.join(connections, ports, shared, options.longestPromiseMillis(), whenLost), lease -> {
+                    SharedPostgresKv kv = new SharedPostgresKv(lease, options);
+                    kv.startTasks(shared.renewalNanos(), options.safePointIntervalMillis() * 1_000_000L);
+                    return kv;
+                }, SharedLease::release);
     }
 
     private void startTasks(long renewalNanos, long garbageNanos) {
@@ -125,19 +97,6 @@ public final class SharedPostgresKv implements LeasedStore {
         }
     }
 
-    @Override
-    public void requireOpen() {
-        if (closed) {
-            throw new NokvException(FailureCode.CLOSED, "the store is closed");
-        }
-        renewer.require();
-    }
-
-    @Override
-    public @Nullable String reasonNotReady() {
-        return renewer.reasonNotReady();
-    }
-
     /** Returns false: an evicted server can join again. */
     @Override
     public boolean wasTakenOver() {
@@ -156,7 +115,7 @@ public final class SharedPostgresKv implements LeasedStore {
 
     /** Returns whether this server is the leader, which runs the background work. Does not block. */
     public boolean leads() {
-        return !closed && lease.leads();
+        return !isClosed() && lease.leads();
     }
 
     /** Returns the active servers as of the last renewal, the leader first. Does not block. */
@@ -183,14 +142,7 @@ public final class SharedPostgresKv implements LeasedStore {
     }
 
     @Override
-    public RowReader readerAt(Timestamp version) {
-        requireOpen();
-        safePoint.local().check(version);
-        awaitReadable(version);
-        return readerAtReadVersion(version);
-    }
-
-    private void awaitReadable(Timestamp version) {
+    void awaitReadable(Timestamp version) {
         if (!version.isAfter(versions.settled())) {
             return;
         }
@@ -216,11 +168,19 @@ public final class SharedPostgresKv implements LeasedStore {
         return versions.marks();
     }
 
-    /** Never notifies {@code ordered}: nothing is visible before it is durable. */
     @Override
-    public CommitAnswer commit(WriteSet writes, @Nullable Consumer<Timestamp> ordered) {
-        requireOpen();
-        return commits.commit(writes);
+    LargeTransactions commits() {
+        return commits;
+    }
+
+    @Override
+    SafePoint localSafePoint() {
+        return safePoint.local();
+    }
+
+    @Override
+    Timestamp forgotten() {
+        return safePoint.forgotten();
     }
 
     @Override
@@ -229,41 +189,17 @@ public final class SharedPostgresKv implements LeasedStore {
     }
 
     @Override
-    public SafePoint.Hold hold(Timestamp version, String holder) {
-        requireOpen();
-        return safePoint.local().hold(version, holder);
-    }
-
-    @Override
     public Timestamp retainedFrom() {
         return safePoint.retained();
-    }
-
-    @Override
-    public Timestamp safePoint() {
-        return safePoint.local().get();
-    }
-
-    /** Returns the holds of this server. */
-    @Override
-    public List<SafePoint.Hold> holds() {
-        return safePoint.local().holds();
     }
 
     /** Pushes no commits; see {@link #awaitChanges}. */
     @Override
     public void listen(CommitListener listener) {}
 
-    @Override
-    public CommittedChanges changes(Timestamp after, Timestamp last) {
-        requireOpen();
-        awaitReadable(last);
-        return new PostgresChanges(lease, safePoint::forgotten, after, last);
-    }
-
     /** Waits until {@link #changes} may have a commit above {@code after}, or the time is over. */
     public void awaitChanges(Timestamp after, long timeoutNanos) {
-        Patience patience = new Patience(lease.ports, () -> closed, timeoutNanos);
+        Patience patience = new Patience(lease.ports, this::isClosed, timeoutNanos);
         while (true) {
             requireOpen();
             Promise<Void> logged = lease.writers().nextLogged();
@@ -276,32 +212,10 @@ public final class SharedPostgresKv implements LeasedStore {
         }
     }
 
-    /** Returns null: there is no index by version. */
     @Override
-    public @Nullable KeyCursor changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last) {
-        return null;
-    }
-
-    /** Waits for background work and leaves the active servers. Idempotent. */
-    @Override
-    public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        tasks.close();
-        commits.close();
-        renewer.close();
-        try {
-            lease.beginClosing();
-            background.awaitIdle();
-            lease.release();
-        } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG,
-                    "cannot release this server's lease on the PostgreSQL store; the other servers will evict this server when the lease expires",
-                    e);
-        } finally {
-            lease.connections.close();
-        }
+    void release() {
+        lease.beginClosing();
+        background.awaitIdle();
+        lease.release();
     }
 }

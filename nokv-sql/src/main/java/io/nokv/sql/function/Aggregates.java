@@ -78,7 +78,9 @@ public final class Aggregates {
 
     /** Calcite's own functions claim that the result for no rows is not NULL, and so {@code coalesce} around them would be removed. */
     private static SqlAggFunction joined(String name) {
-        return SqlBasicAggFunction.create(name, SqlKind.LISTAGG, ReturnTypes.ARG0_FORCE_NULLABLE, OperandTypes.STRING.or(OperandTypes.STRING_STRING))
+        return SqlBasicAggFunction
+                .create(name, SqlKind.LISTAGG, ReturnTypes.ARG0_FORCE_NULLABLE,
+                        OperandTypes.STRING.or(OperandTypes.STRING_STRING))
                 .withGroupOrder(Optionality.OPTIONAL);
     }
 

@@ -22,7 +22,8 @@ final class Changes {
                     column("mode", LONG), column("uid", LONG), column("type", TEXT)),
             List.of("entries.parent", "entries.name"), null);
 
-    private static final Scope RETURNED = new Scope(List.of(column("size", LONG), column("mode", LONG), column("uid", LONG)), List.of(), null);
+    private static final Scope RETURNED = new Scope(
+            List.of(column("size", LONG), column("mode", LONG), column("uid", LONG)), List.of(), null);
 
     private final Dice dice;
     private final Expressions expressions;
@@ -50,25 +51,32 @@ final class Changes {
             return Tree.of(CHANGE, change);
         }
         // The two systems number new inodes differently, and a WITH query reads the rows as they were before the change.
-        Tree returning = text(change, " RETURNING entries.name AS n, ", expressions.of(LONG, RETURNED, 0), " + entries.size AS s, ", expressions.of(BOOL, RETURNED, 0), " AS b");
-        return Tree.of(CHANGE, dice.oneIn(2) ? returning : text("WITH changed AS (", returning, ") ", dice.pick(
-                "SELECT COUNT(*), SUM(s) FROM changed", "SELECT * FROM changed WHERE b", "SELECT 1",
-                "SELECT n, s, (SELECT SUM(size) FROM entries), (SELECT COUNT(*) FROM kept) FROM changed",
-                "SELECT n FROM changed UNION ALL SELECT n FROM changed WHERE s > 300",
-                "SELECT n, e.size FROM changed LEFT JOIN entries AS e ON e.name = n")));
+        Tree returning = text(change, " RETURNING entries.name AS n, ", expressions.of(LONG, RETURNED, 0),
+                " + entries.size AS s, ", expressions.of(BOOL, RETURNED, 0), " AS b");
+        return Tree.of(CHANGE, dice.oneIn(2)
+                ? returning
+                : text("WITH changed AS (", returning, ") ", dice.pick(
+                        "SELECT COUNT(*), SUM(s) FROM changed", "SELECT * FROM changed WHERE b", "SELECT 1",
+                        "SELECT n, s, (SELECT SUM(size) FROM entries), (SELECT COUNT(*) FROM kept) FROM changed",
+                        "SELECT n FROM changed UNION ALL SELECT n FROM changed WHERE s > 300",
+                        "SELECT n, e.size FROM changed LEFT JOIN entries AS e ON e.name = n")));
     }
 
     /** Each row of the source matches at most one row of the target, and gets a name of its own otherwise. */
     private Tree merge(String table) {
-        Scope source = new Scope(List.of(Scope.Column.named("s.size", LONG), Scope.Column.named("s.name", TEXT)), List.of(), null);
+        Scope source = new Scope(List.of(Scope.Column.named("s.size", LONG), Scope.Column.named("s.name", TEXT)),
+                List.of(), null);
         Scope both = ENTRIES.and(source);
         return text("MERGE INTO ", table, " USING (SELECT parent, name || CASE WHEN size > ", dice.below(800),
                 " THEN 'new' ELSE '' END AS name, size FROM ", dice.pick("entries", "kept", "small"),
                 " WHERE type = 'FILE' AND link_count = 1) AS s ON entries.parent = s.parent AND entries.name = s.name",
-                optional(" WHEN MATCHED AND ", expressions.of(BOOL, both, 2), dice.pick(" THEN DELETE", " THEN DO NOTHING")),
-                " WHEN MATCHED", optional(" AND ", expressions.of(BOOL, both, 1)), " THEN UPDATE SET size = ", below(1_000_000, both),
+                optional(" WHEN MATCHED AND ", expressions.of(BOOL, both, 2),
+                        dice.pick(" THEN DELETE", " THEN DO NOTHING")),
+                " WHEN MATCHED", optional(" AND ", expressions.of(BOOL, both, 1)), " THEN UPDATE SET size = ",
+                below(1_000_000, both),
                 optional(" WHEN NOT MATCHED", optional(" AND ", expressions.of(BOOL, source, 1)),
-                        " THEN INSERT (parent, name, size, mode, uid) VALUES (s.parent, s.name, ", given(1_000_000, source), ", 1, 2)"));
+                        " THEN INSERT (parent, name, size, mode, uid) VALUES (s.parent, s.name, ",
+                        given(1_000_000, source), ", 1, 2)"));
     }
 
     private Tree change() {

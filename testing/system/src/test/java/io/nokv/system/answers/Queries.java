@@ -59,12 +59,15 @@ final class Queries {
     private Tree overOrdered() {
         List<Type> types = List.of(TEXT, LONG);
         Tree inner = text(body(types, Scope.NONE, 1), order(types));
-        Tree outer = text(dice.pick("SELECT * FROM ", "SELECT x2 + 1, UPPER(x1) FROM ", "SELECT x1, ROW_NUMBER() OVER (), LAG(x2) OVER () FROM ",
+        Tree outer = text(dice.pick("SELECT * FROM ", "SELECT x2 + 1, UPPER(x1) FROM ",
+                "SELECT x1, ROW_NUMBER() OVER (), LAG(x2) OVER () FROM ",
                 "SELECT STRING_AGG(x1, ','), CAST(ARRAY_AGG(x2) AS VARCHAR) FROM "));
-        Tree rest = text(optional(" WHERE ", dice.pick("x2 > 1", "x1 <> 'a'", "x2 IS NOT NULL")), dice.oneIn(2) ? "" : optional(" LIMIT ", 1 + dice.below(4)));
+        Tree rest = text(optional(" WHERE ", dice.pick("x2 > 1", "x1 <> 'a'", "x2 IS NOT NULL")),
+                dice.oneIn(2) ? "" : optional(" LIMIT ", 1 + dice.below(4)));
         return dice.oneIn(2)
                 ? Tree.of(ORDERED, outer, "(", inner, ") AS sorted", rest)
-                : Tree.of(ORDERED, "WITH sorted AS ", dice.pick("", "MATERIALIZED ", "NOT MATERIALIZED "), "(", inner, ") ", outer, "sorted", rest);
+                : Tree.of(ORDERED, "WITH sorted AS ", dice.pick("", "MATERIALIZED ", "NOT MATERIALIZED "), "(", inner,
+                        ") ", outer, "sorted", rest);
     }
 
     /**
@@ -177,8 +180,10 @@ final class Queries {
         Scope scope = new Scope(from.columns(), from.key(), null);
         Tree call = switch (type) {
             case LONG -> switch (dice.below(8)) {
-                case 6 -> text("MODE() WITHIN GROUP (ORDER BY CAST(", expressions.of(LONG, scope, 1), " AS BIGINT)", dice.pick("", " DESC"), ")");
-                case 7 -> text("COUNT(DISTINCT (", expressions.of(LONG, scope, 0), ", CAST(", expressions.of(TEXT, scope, 0), " AS VARCHAR)))");
+                case 6 -> text("MODE() WITHIN GROUP (ORDER BY CAST(", expressions.of(LONG, scope, 1), " AS BIGINT)",
+                        dice.pick("", " DESC"), ")");
+                case 7 -> text("COUNT(DISTINCT (", expressions.of(LONG, scope, 0), ", CAST(",
+                        expressions.of(TEXT, scope, 0), " AS VARCHAR)))");
                 case 0 -> text("COUNT(*)");
                 case 3 -> text("PERCENTILE_DISC(0.", dice.below(10), ") WITHIN GROUP (ORDER BY ",
                         text("CAST(", expressions.of(LONG, scope, 1), " AS BIGINT)"), dice.pick("", " DESC"), ")");
@@ -193,7 +198,8 @@ final class Queries {
                     : text(dice.pick("MIN(", "MAX("), expressions.of(type, scope, 1), ")");
             default -> text(dice.pick("MIN(", "MAX("), expressions.of(type, scope, 1), ")");
         };
-        Tree filtered = text(call, dice.oneIn(4) ? optional(" FILTER (WHERE ", expressions.of(BOOL, scope, 1), ")") : "");
+        Tree filtered = text(call,
+                dice.oneIn(4) ? optional(" FILTER (WHERE ", expressions.of(BOOL, scope, 1), ")") : "");
         // The sum of BIGINTs is a NUMERIC in PostgreSQL.
         return Tree.of(type.name(), call.sql().startsWith("SUM(") ? text("CAST(", filtered, " AS BIGINT)") : filtered);
     }
@@ -229,7 +235,9 @@ final class Queries {
             case 3 -> text(dice.pick("ROW_NUMBER()", "NTILE(3)"), " OVER (", rows, ")");
             case 4 -> text(dice.pick("RANK()", "DENSE_RANK()"), " OVER (", partition, "ORDER BY ",
                     dice.pick(scope.columns()).tree(), direction(), ")");
-            case 5 -> text("CAST(SUM(", argument, ")", dice.oneIn(3) ? optional(" FILTER (WHERE ", expressions.of(BOOL, scope, 0), ")") : "", " OVER (", rows, frame(), ") AS BIGINT)");
+            case 5 -> text("CAST(SUM(", argument, ")",
+                    dice.oneIn(3) ? optional(" FILTER (WHERE ", expressions.of(BOOL, scope, 0), ")") : "", " OVER (",
+                    rows, frame(), ") AS BIGINT)");
             case 6 -> text("COUNT(", argument, ") OVER (", partition, "ORDER BY ", dice.pick(scope.columns()).tree(),
                     direction(), ")");
             default -> text(dice.pick("MIN(", "MAX("), argument, ") OVER (", rows, frame(), ")");

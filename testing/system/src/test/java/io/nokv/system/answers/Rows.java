@@ -27,7 +27,8 @@ final class Rows {
                     + " type varchar DEFAULT 'FILE', size bigint NOT NULL, mode bigint NOT NULL, uid bigint NOT NULL, gid bigint,"
                     + " link_count bigint DEFAULT 1, mtime timestamptz, PRIMARY KEY (parent, name))",
             "INSERT INTO kept SELECT " + COMMON_COLUMNS + " FROM entries",
-            "CREATE TEMP VIEW small AS SELECT " + COMMON_COLUMNS + " FROM entries WHERE size < 600", CountedQueries.CREATE);
+            "CREATE TEMP VIEW small AS SELECT " + COMMON_COLUMNS + " FROM entries WHERE size < 600",
+            CountedQueries.CREATE);
 
     private Rows() {}
 

@@ -33,7 +33,8 @@ final class Sources {
         List<Type> types = queries.types(3);
         Tree query = queries.query(types, Scope.NONE, 1);
         common = derived("", types, Scope.NONE);
-        return optional("WITH common (", String.join(", ", common.names()), ") AS ", optional(dice.pick("MATERIALIZED ", "NOT MATERIALIZED ")), "(",
+        return optional("WITH common (", String.join(", ", common.names()), ") AS ",
+                optional(dice.pick("MATERIALIZED ", "NOT MATERIALIZED ")), "(",
                 query, ") ");
     }
 
