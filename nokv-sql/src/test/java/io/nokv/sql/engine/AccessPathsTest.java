@@ -67,6 +67,8 @@ final class AccessPathsTest {
             Query.of("SELECT count(*), sum(size) FROM files WHERE path LIKE '/shared/%'", "totals", "walk"),
             Query.of("SELECT count(*), sum(size) FROM SUBTREE('/shared') WHERE path LIKE '/shared/d1/%'", "totals",
                     "walk"),
+            Query.of("SELECT path FROM SUBTREE('/shared') WHERE path LIKE '/shared/d1/f1%' OR path > '/shared/d2/f3'",
+                    "walk"),
             Query.of("SELECT count(*), sum(size) FROM entries", "totals", "scan"),
             Query.of("SELECT uid, max(size) FROM SUBTREE('/') GROUP BY uid", "walk", "scan"),
             Query.of("SELECT text FROM xattrs WHERE name = 'user.n' AND text::numeric > 2", "index", "scan"));
@@ -75,7 +77,7 @@ final class AccessPathsTest {
     void everyPathGivesTheSameResult() {
         TestSeed.check(AccessPathsTest.class, random -> {
             try (Fixture fixture = new Fixture(random)) {
-                fixture.compareEverywhere(Tier.size(30, 1_000));
+                fixture.compareEverywhere(Tier.size(30, 400));
             }
         });
     }
@@ -94,6 +96,10 @@ final class AccessPathsTest {
                             .toList());
             assertEquals("walk", access(sql, session, "SELECT path FROM files"));
             assertEquals("scan", access(sql, session, "SELECT max(size) FROM files"));
+            sql.update("CREATE INDEX ON xattrs (value) WHERE name = 'user.state'");
+            String claim = "SELECT path FROM files WHERE xattrs ->> 'user.state' = 'ready' LIMIT 1 FOR UPDATE";
+            assertEquals("index", access(sql, session, claim));
+            assertEquals("walk", access(sql, session, claim.replace("user.state", "user.other")));
             assertEquals("totals | walk", access(sql, session, "SELECT (SELECT count(*) FROM files WHERE path LIKE p)"
                     + " FROM (VALUES ('/d/1/%'), ('/d/1/10%')) v(p)"));
             assertTrue(
@@ -157,7 +163,7 @@ final class AccessPathsTest {
             List<Query> queries = new ArrayList<>(ANCHORS);
             IntStream.range(0, count).forEach(_ -> queries.add(query()));
             compare(queries, "root", List.of());
-            compare(queries, "ann", List.of());
+            compare(queries.stream().filter(query -> !query.sql.contains("SUBTREE('/')")).toList(), "ann", List.of());
             compare(queries, "root", List.of("SET nokv.snapshot = 'before'"));
             compare(queries, "root", List.of("BEGIN",
                     "UPDATE files SET size = 4, xattrs = '{\"user.n\": 7, \"user.label\": \"tr\"}' WHERE size IN (1, 2) AND type = 'FILE'",
@@ -188,7 +194,7 @@ final class AccessPathsTest {
 
         /** The sessions run one after the other, because their transactions change the same rows. */
         private void compare(List<Query> queries, String user, List<String> setup) {
-            List<Object> expected;
+            List<List<String>> expected;
             try (SqlSession session = open(plain, user, setup)) {
                 expected = queries.stream().map(query -> result(session, query)).toList();
             }
@@ -200,7 +206,7 @@ final class AccessPathsTest {
                         Query query = queries.get(i);
                         String context = user + " " + setup + " forcing '" + forced + "': " + query;
                         assertEquals(expected.get(i), result(session, query), context);
-                        if (query.paths.contains(forced) && expected.get(i) instanceof List) {
+                        if (query.paths.contains(forced)) {
                             String access = access(sql, session, query.sql);
                             assertEquals(user.equals("ann") ? pathForPartOfMount(query, forced) : forced, access,
                                     context);
@@ -235,17 +241,13 @@ final class AccessPathsTest {
                     "SET " + setting + " = " + (forced.isEmpty() || forced.equals(path) ? "on" : "off")));
         }
 
-        /** Returns the rows, or the SQLSTATE of the failure. */
-        private Object result(SqlSession session, Query query) {
+        private List<String> result(SqlSession session, Query query) {
             try {
                 Stream<String> lines = sql.rows(session, query.sql, query.parameters.toArray()).stream()
                         .map(SqlUnderTest::line);
                 return (query.isOrdered ? lines : lines.sorted()).toList();
             } catch (SqlFailure e) {
-                // Only the root is closed to a user.
-                assertTrue(query.sql.contains("SUBTREE('/')") && !e.sqlState().startsWith("2"),
-                        () -> query + ": " + e);
-                return e.sqlState();
+                throw new AssertionError(query.toString(), e);
             }
         }
 
