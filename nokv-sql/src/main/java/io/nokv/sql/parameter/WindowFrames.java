@@ -161,7 +161,7 @@ final class WindowFrames {
                 || (offset == Column.Type.DECIMAL && expected == Column.Type.DOUBLE);
         if (offset != expected && !widens) {
             throw SqlState.NOT_SUPPORTED.failure("RANGE with an offset of type " + offset + " is not supported for an "
-                    + "ORDER BY column of type " + key + "; cast the offset to " + expected);
+                    + "ORDER BY column of type " + key).withHint("cast the offset to " + expected);
         }
     }
 
