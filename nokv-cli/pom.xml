@@ -10,6 +10,10 @@
   <artifactId>nokv-cli</artifactId>
   <description>The nokv command: subcommands, import, export and the MCP server.</description>
 
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-server</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -27,6 +31,11 @@
 
   <build>
     <plugins>
+      <plugin>
+        <!-- CapturedRun, for the tests that run commands against servers. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -3,13 +3,13 @@ package io.nokv.fsmeta.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.nokv.base.system.WaitFree;
+import io.nokv.base.thread.EventLoopThread;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NamespaceExceptionTest {
-    private static final class EventLoop extends Thread implements WaitFree {
+    private static final class EventLoop extends Thread implements EventLoopThread {
         EventLoop(Runnable work) {
             super(work);
         }

@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.grpc.wire;
 
-import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.UnknownFieldSet;
@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
@@ -43,7 +44,8 @@ class WirePathsTest {
                 REQUEST.toBuilder().setChange(REQUEST.getChange().toBuilder().setMayFail(true)),
                 REQUEST.toBuilder().setChange(TransactStep.newBuilder().setApply(REQUEST)),
                 REQUEST.toBuilder().setChange(WireRequests.step(new Query.GetAttr("m", 1))))) {
-            assertEquals(Reason.INVALID_ARGUMENT, refusal(() -> WirePaths.change(request.build(), 0)),
+            assertEquals(Reason.INVALID_ARGUMENT, 
+                    assertThrows(NamespaceException.class, () -> WirePaths.change(request.build(), 0)).reason(),
                     request::toString);
         }
     }
