@@ -14,17 +14,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLC finds in each configuration of {@code spec/} what its first line says: nothing, or what a planted fault violates. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class SpecificationsTest {
     private static final Pattern EXPECTED = Pattern.compile("\\\\\\* (?:Passes|Violates (\\w+))\\b.*");
     private static final Pattern FOUND = Pattern.compile("(?:Invariant|Action property) (\\w+) is violated");
     private static final String TLC = "tlc2.TLC";
     private static final String LARGE = "-large.cfg";
+    private static final String SHORT = "-short.cfg";
 
     @TempDir
     private Path scratch;
@@ -44,13 +47,23 @@ class SpecificationsTest {
         }
     }
 
-    private static List<String> small() throws IOException {
-        return configurations(false).stream().filter(name -> !name.contains("-")).toList();
+    private static boolean hasShortForm(String configuration) {
+        return Files.exists(spec().resolve(configuration.replace(".cfg", SHORT)));
+    }
+
+    /** Returns the smallest configuration of each model that passes. */
+    private static List<String> shortest() throws IOException {
+        return configurations(false).stream()
+                .filter(name -> name.endsWith(SHORT) || (!name.contains("-") && !hasShortForm(name))).toList();
+    }
+
+    private static List<String> regular() throws IOException {
+        return configurations(false).stream().filter(SpecificationsTest::hasShortForm).toList();
     }
 
     /** Returns the configurations with a planted fault, which check the models rather than the design. */
     private static List<String> planted() throws IOException {
-        return configurations(false).stream().filter(name -> name.contains("-")).toList();
+        return configurations(false).stream().filter(name -> name.contains("-") && !name.endsWith(SHORT)).toList();
     }
 
     private static List<String> large() throws IOException {
@@ -58,10 +71,39 @@ class SpecificationsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("small")
+    @MethodSource("shortest")
     void findsWhatTheConfigurationSays(String configuration) throws Exception {
         Path file = spec().resolve(configuration);
-        Matcher expected = EXPECTED.matcher(Files.readAllLines(file).getFirst());
+        requireResult(file, Files.readAllLines(file).getFirst());
+    }
+
+    @Test
+    void findsAPlantedFault() throws Exception {
+        findsWhatTheConfigurationSays("WatchGap-sent.cfg");
+    }
+
+    @ParameterizedTest
+    @MethodSource("regular")
+    @Tag("slow")
+    void findsTheSameWithoutTheShortForm(String configuration) throws Exception {
+        findsWhatTheConfigurationSays(configuration);
+    }
+
+    /** A short form would prove little if its constants left no room for a violation. */
+    @ParameterizedTest
+    @ValueSource(strings = {"BlobRelease-pins-ignored.cfg", "Growing-not-joint.cfg", "Leadership-early.cfg",
+            "Percolator-read-ignores-locks.cfg", "SafePoint-no-holds.cfg"})
+    @Tag("slow")
+    void aShortFormIsLargeEnoughForAPlantedFault(String planted) throws Exception {
+        List<String> lines = Files.readAllLines(spec().resolve(planted));
+        String fault = lines.stream().filter(line -> line.contains("Fault =")).findFirst().orElseThrow().strip();
+        String shortForm = Files.readString(spec().resolve(planted.replaceFirst("-.*", SHORT)));
+        requireResult(Files.writeString(scratch.resolve(planted), shortForm.replace("Fault = \"none\"", fault)),
+                lines.getFirst());
+    }
+
+    private void requireResult(Path file, String firstLine) throws Exception {
+        Matcher expected = EXPECTED.matcher(firstLine);
         assertTrue(expected.matches(), "the first line of " + file + " says neither Passes nor Violates");
         String output = check(file);
         Matcher found = FOUND.matcher(output);
@@ -86,7 +128,7 @@ class SpecificationsTest {
     /** What TLC says. It has a process of its own, for it keeps everything in static fields and may end the process. */
     private String check(Path configuration) throws Exception {
         String name = configuration.getFileName().toString();
-        Path module = configuration.resolveSibling(name.replaceFirst("(-.*)?\\.cfg$", ".tla"));
+        Path module = spec().resolve(name.replaceFirst("(-.*)?\\.cfg$", ".tla"));
         Path tools = Path.of(Class.forName(TLC).getProtectionDomain().getCodeSource().getLocation().toURI());
         Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(), "-Xmx256m",
                 "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + scratch, "-cp", tools.toString(),
