@@ -203,6 +203,7 @@ class PermissionsTest {
     private Step rename(String from, String to, int how) {
         Path into = local.resolve(to).getParent();
         Path outOf = local.resolve(from).getParent();
+        // Allowed: rename-error-order
         if (from.startsWith(to + "/") || to.startsWith(from + "/") || !Files.isDirectory(into)
                 || !Files.isDirectory(outOf)) {
             return step(); // other refusals come first

@@ -124,6 +124,7 @@ public final class BesideModel {
     }
 
     private static String timeless(String text) {
+        // Allowed: server-times
         return text.replaceAll(" a-?\\d+ m-?\\d+ c-?\\d+ b-?\\d+", "");
     }
 }

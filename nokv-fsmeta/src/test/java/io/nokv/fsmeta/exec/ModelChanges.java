@@ -166,8 +166,9 @@ record ModelChanges(ModelClient client) {
             return results;
         });
         if (call.answer instanceof Reason reason) {
+            // Allowed: attempts-exhausted, trash-needed-by-restore
             call.witness = state -> call.exhaustedAttempts()
-                    || reason == Reason.OVERLOADED && kind.equals("EmptyTrash")
+                    || reason == Reason.OVERLOADED && kind.equals("EmptyTrash") && call.message.contains("a restore")
                     || refuses(state, context, steps, reason);
             return results;
         }
@@ -205,6 +206,7 @@ record ModelChanges(ModelClient client) {
             return;
         }
         // A change that is under way when its directory is removed goes with it.
+        // Allowed: removed-directory
         boolean overtaken = ModelNode.isRemoved(state.fs.nodes, mutation);
         assertTrue(!overtaken || client.history.during(call).stream()
                 .anyMatch(earlier -> !ModelNode.isRemoved(earlier.fs.nodes, mutation)),
@@ -220,6 +222,7 @@ record ModelChanges(ModelClient client) {
                 + (result.inodeRemoved() ? " gone" : "");
     }
 
+    // Allowed: any-applicable-error
     /** The state after a step, and the reasons for which it may be refused; then the state is the one before. */
     private record Tried(ModelState state, Set<Reason> reasons) {
         Tried next(CallContext context, Mutation mutation, long number) {

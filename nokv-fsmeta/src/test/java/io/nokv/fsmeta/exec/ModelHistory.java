@@ -179,9 +179,11 @@ final class ModelHistory {
         }
         if (commit.writes(RowKey.Reservation.class)) {
             assertTrue(call == null || call.what.startsWith("RestoreSubtree"), "only a restore reserves quota");
+            // Allowed: reserved-quota
             state.fs.reserved = reservedAt(commit.version());
         }
         if (call == null || !call.what.startsWith("SetQuota")) {
+            // Allowed: trash-entry-above-limit
             long trashEntries = commit.events().stream()
                     .filter(event -> event.kind() == WatchEvent.Kind.CREATED && Inodes.isTrash(event.directory()))
                     .count();

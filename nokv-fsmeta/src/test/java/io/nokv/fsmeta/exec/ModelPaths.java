@@ -60,6 +60,7 @@ record ModelPaths(ModelClient client) {
             };
             client.learn(result.entry());
         } else {
+            // Allowed: attempts-exhausted, versions-of-inodes
             call.witness = state -> call.exhaustedAttempts()
                     || rejections(state, change, context, call.to).contains(call.answer)
                     || rejections(state, change, context, 0).contains(call.answer);

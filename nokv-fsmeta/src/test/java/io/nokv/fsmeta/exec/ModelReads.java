@@ -147,6 +147,7 @@ record ModelReads(ModelClient client) {
                 () -> client.namespace.findByXattr(MOUNT, LABEL, XattrValues.of(value), null, PAGE, 0).found(),
                 state -> state.fs.xattrs().stream().filter(found -> found.xattr().equals(new Xattr(LABEL, value)))
                         .toList());
+        // Allowed: index-not-ready
         if (call.answer == Reason.INDEX_NOT_FOUND) {
             call.witness = null;
         }

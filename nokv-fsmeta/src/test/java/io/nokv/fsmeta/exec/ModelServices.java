@@ -285,6 +285,7 @@ record ModelServices(ModelClient client) {
                 state.fs.list(Inodes.TRASH).stream().filter(e -> e.name().toString().startsWith(Reclaimer.CLONE_PREFIX))
                         .noneMatch(e -> state.fs.lookupRefusal(e.inode(), name) == null),
                 () -> "a partial copy remains of " + call);
+        // Allowed: job-quota, job-fenced
         call.witness = state -> call.answer instanceof Reason reason
                 ? mayBeFenced(state, era, reason)
                         || (reason == Reason.QUOTA_EXCEEDED && state.lacksRoom(
@@ -332,6 +333,7 @@ record ModelServices(ModelClient client) {
                     "a restore passes a limit"));
         };
         call.witness = state -> {
+            // Allowed: job-quota, job-fenced, disturbed-restore
             boolean disturbed = !alone || !state.pathUp(top).contains(ROOT);
             return call.answer instanceof Reason reason
                     ? mayBeFenced(state, era, reason)

@@ -65,6 +65,7 @@ final class ModelState {
 
     /** Without times. */
     static String text(Attributes a) {
+        // Allowed: server-times
         return a.inode() + " " + a.linkCount() + " " + values(a);
     }
 

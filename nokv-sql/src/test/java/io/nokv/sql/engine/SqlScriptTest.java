@@ -106,7 +106,9 @@ final class SqlScriptTest {
         if (reads && !sql.session.inTransaction()) {
             List<String> asWritten = answer(sql, plain, statement);
             // A plan may leave out what fails: LATERAL over rows that WHERE drops.
-            if (asWritten.isEmpty() || !asWritten.getFirst().startsWith("! ")) {
+            // Allowed: unoptimized-errors
+            if (asWritten.isEmpty() || !asWritten.getFirst().startsWith("! ")
+                    || asWritten.getFirst().startsWith("! XX")) {
                 assertEquals(asWritten.stream().sorted().toList(), rows.stream().sorted().toList(), statement);
             }
         }

@@ -81,6 +81,7 @@ class PostgresSameAnswersTest {
 
     /** JDBC has two names for some things, and PostgreSQL's driver takes the other one. */
     private static int type(int type) {
+        // Allowed: jdbc-type-names
         return switch (type) {
             case Types.BIT -> Types.BOOLEAN;
             case Types.NUMERIC -> Types.DECIMAL;

@@ -143,6 +143,7 @@ class NonInterferenceTest {
             TwinServer twin = twins.get(side);
             long version = twin.admin.readVersion();
             List<User> users = twin.admin.users().all();
+            // Allowed: observable-facts
             String response = VERSION.matcher(call.action().run(connections.get(side)))
                     .replaceAll(match -> "version of " + (Long.parseLong(match.group()) >>> TxnRunner.LOGICAL_BITS));
             assertFalse(INTERNAL_ERROR.matcher(response).find(), response);

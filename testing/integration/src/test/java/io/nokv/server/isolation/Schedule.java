@@ -318,6 +318,7 @@ final class Schedule {
     private void abandon(Session session) {
         // A restart may wait for the third session.
         sessions.stream().filter(other -> !other.equals(session) && other.inBlock).forEach(this::rollback);
+        // Allowed: uncertain-locks
         log.add(session.name + " -> " + session.client.result() + " (any result is allowed)");
         abort(session);
     }

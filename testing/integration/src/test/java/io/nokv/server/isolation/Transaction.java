@@ -204,6 +204,7 @@ final class Transaction {
         if (isCertain) {
             return Conflict.CERTAIN;
         }
+        // Allowed: possible-conflict
         return isDoubtful || paths.stream().anyMatch(this::wasRemoved)
                 || names.stream().anyMatch(name -> wasRemoved(name.parent()) || happened(Event.NAME_CREATED, name))
                 || locks.stream().anyMatch(lock -> !lock.isCertain) ? Conflict.POSSIBLE : Conflict.NONE;

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The differences between the records and the current code. A file lists those that are allowed, in paragraphs: a reason in lines that start with
- * {@code #}, then one line for each difference.
+ * The differences between the records and the current code. A file lists those that are allowed, in paragraphs: a line {@code # Allowed: NAME}
+ * that refers to {@code testing/allowed-exceptions.md}, then one line for each difference.
  */
 final class Differences {
     private static final String FILE = "allowed-differences.txt";

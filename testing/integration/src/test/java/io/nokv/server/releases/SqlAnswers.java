@@ -51,6 +51,7 @@ final class SqlAnswers {
 
     /** Returns whether {@code actual} keeps the promise of {@code recorded}. It may have further columns, and any order without ORDER BY. */
     static boolean match(String sql, String recorded, String actual) {
+        // Allowed: released-additions
         if (recorded.equals(SUCCESS)) {
             return !actual.startsWith("!");
         }

@@ -16,6 +16,7 @@ final class SqlRecorder {
     static final String FILE = "sql.txt";
     private static final int TIMEOUT_SECONDS = 5;
     private static final int MAX_ANSWER_CHARACTERS = 600;
+    // Allowed: released-variable-values
     /** Results that depend on the clock, on chance, on the plan or on the release itself. */
     private static final Pattern VARIABLE = Pattern
             .compile("(?i)^EXPLAIN|\\b[acm]time\\b|_at\\b|\\bnow\\b|\\bage\\(|random"

@@ -37,6 +37,7 @@ final class Transcript {
     private static void flatten(String path, Object value, List<String> words) {
         if (value instanceof Record) {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
+                // Allowed: released-variable-values
                 if (!VARIABLE.matcher(component.getName()).matches()) {
                     flatten(path + "." + component.getName(), valueOf(component, value), words);
                 }
@@ -62,6 +63,7 @@ final class Transcript {
 
     /** Returns the recorded values that {@code actual} lacks. A later release may return further values. */
     static List<String> missing(List<String> recorded, List<String> actual) {
+        // Allowed: released-additions
         List<String> missing = new ArrayList<>();
         for (int i = 0; i < recorded.size(); i++) {
             Set<String> words = new TreeSet<>(List.of(recorded.get(i).split(" ", -1)));

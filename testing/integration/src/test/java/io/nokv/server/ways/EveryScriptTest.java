@@ -122,6 +122,7 @@ class EveryScriptTest {
         StringBuilder differences = new StringBuilder();
         for (Script.Part part : script.statements()) {
             String sql = part.sql();
+            // Allowed: own-numbers
             if (!CHANCE.matcher(sql).find() && !(sharesNumbers && SHARED_NUMBER.matcher(sql).find())) {
                 String expected = alone.of(sql);
                 String found = together.of(inodes.toCluster(sql));

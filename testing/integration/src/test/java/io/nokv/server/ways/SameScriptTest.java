@@ -43,6 +43,7 @@ class SameScriptTest {
 
     /** A cluster spreads directories over all groups of inode numbers, so its groups are numbered in the order in which they appear. */
     private static String comparable(Way way, String text) {
+        // Allowed: own-numbers
         if (way != Way.CLUSTER) {
             return text;
         }

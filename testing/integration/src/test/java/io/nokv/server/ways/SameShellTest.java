@@ -58,6 +58,7 @@ class SameShellTest {
         boolean inTransaction = false;
         for (Part part : script.statements()) {
             String sql = part.sql();
+            // Allowed: shell-statements
             if (!part.fails()) {
                 inTransaction = sql.startsWith("BEGIN") || sql.startsWith("START TRANSACTION")
                         || inTransaction && !sql.startsWith("COMMIT") && !sql.startsWith("ROLLBACK");

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 public final class NamespaceModel implements SequentialModel<Tree, NamespaceCall, NamespaceAnswer> {
     /** Refusals that say nothing about the state: always allowed, without effect. */
     private static final Set<Reason> ALWAYS_ALLOWED = EnumSet.of(Reason.CONFLICT, Reason.OVERLOADED, Reason.TIMEOUT,
-            Reason.QUOTA_EXCEEDED, Reason.NO_SPACE, Reason.READ_ONLY, Reason.CLOSED, Reason.IO_ERROR);
+            Reason.NO_SPACE, Reason.READ_ONLY, Reason.CLOSED, Reason.IO_ERROR);
 
     private final Tree initial;
 
@@ -44,7 +44,9 @@ public final class NamespaceModel implements SequentialModel<Tree, NamespaceCall
     @Override
     public Tree step(Tree state, Operation<NamespaceCall, NamespaceAnswer> operation) {
         NamespaceAnswer answer = operation.result();
-        if (answer instanceof Refused refused && ALWAYS_ALLOWED.contains(refused.reason())) {
+        // Allowed: simulated-failures, any-applicable-error, server-times
+        if (answer instanceof Refused refused && (ALWAYS_ALLOWED.contains(refused.reason())
+                || (refused.reason() == Reason.QUOTA_EXCEEDED && createsInode(operation.call())))) {
             return state;
         }
         return switch (operation.call()) {
@@ -56,6 +58,13 @@ public final class NamespaceModel implements SequentialModel<Tree, NamespaceCall
             case NamespaceCall.ListDirectory list -> list(state, list, answer);
             case NamespaceCall.ReadTree _ -> tree(state, answer);
         };
+    }
+
+    /** Returns whether an inode limit, the only kind of quota in the modelled runs, can reject a call. */
+    private static boolean createsInode(NamespaceCall call) {
+        return call instanceof NamespaceCall.Transact transact
+                ? transact.steps().stream().anyMatch(Mutation.Create.class::isInstance)
+                : call instanceof NamespaceCall.Change change && change.mutation() instanceof Mutation.Create;
     }
 
     // ---- changes ----------------------------------------------------------------------------------------------

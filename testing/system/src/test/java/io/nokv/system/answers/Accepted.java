@@ -7,13 +7,17 @@ import java.util.List;
  * from PostgreSQL".
  */
 final class Accepted {
-    private static final List<String> REFUSED = List.of("Window expressions are not permitted in the HAVING clause",
+    private static final List<String> REFUSED = List.of(
             "this form of correlated subquery is not supported; rewrite it as a join",
             "cannot contain a duplicate column when it refers to the select list");
 
     private Accepted() {}
 
     static boolean is(Comparison.Difference answers) {
+        if (answers.nokv().failed() && answers.nokv().state().startsWith("XX")) {
+            return false;
+        }
+        // Allowed: no-reference-result, unevaluated-errors, rejected-statements
         // XX000 is a bug of PostgreSQL's planner: "variable not found in subplan target lists".
         return "0A000".equals(answers.postgres().state()) || "XX000".equals(answers.postgres().state())
                 || isComputedInVain(answers)

@@ -28,6 +28,7 @@ record Comparison(String name, Function<Tree, Answer> nokv, Function<Tree, Answe
     }
 
     static boolean differs(Difference answers) {
+        // Allowed: too-much-work, rounded-numbers, unevaluated-errors
         return !answers.late() && !Accepted.is(answers) && !answers.nokv.agrees(answers.postgres);
     }
 

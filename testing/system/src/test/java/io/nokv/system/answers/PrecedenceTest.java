@@ -68,6 +68,7 @@ final class PrecedenceTest {
                 for (int i = 0; i < STEPS; i++) {
                     String expression = expression(random, 1 + random.nextInt(MAX_OPERANDS));
                     String expected = treeOf(tree, expression);
+                    // Allowed: extensions, match-before-concatenation
                     // NoKV accepts more than PostgreSQL, for example a = b = c.
                     if (!expected.isEmpty() && !MATCH_BEFORE_CONCATENATION.matcher(expression).find()) {
                         assertEquals(expected, treeOf(tree, parenthesized(expression)), expression);

@@ -113,6 +113,7 @@ final class SqlLogicTest {
         pending.forEach(statement -> execute(postgres, statement));
         pending.clear();
         List<String> theirs = execute(postgres, query);
+        // Allowed: rejected-statements
         if (isFailure(ours) && !ours.getLast().startsWith("XX")) {
             rejected.merge(isFailure(theirs) ? "also by PostgreSQL" : ours.getLast(), 1, Integer::sum);
         } else if (ours.equals(theirs)) {

@@ -101,6 +101,7 @@ final class Peer implements AutoCloseable {
             responses.addAll(parameters);
             parameters.clear();
             String response = (type + " " + content(type, body)).strip();
+            // Allowed: protocol-details
             // PostgreSQL's internal warning "skipping cleanup for portal", at a rollback with a portal that never ran.
             if (!response.equals("N 01000")) {
                 responses.add(response);

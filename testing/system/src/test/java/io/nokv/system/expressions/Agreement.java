@@ -68,6 +68,7 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
 
     private boolean isSameType(int nokv, int postgres) {
         boolean earlier = dialect == Dialect.NOKV;
+        // Allowed: result-types
         return nokv == postgres || switch (postgres) {
             case INT2 -> nokv == INT4 && (earlier || overJdbc);
             case FLOAT4 -> nokv == FLOAT8 && overJdbc;
@@ -86,6 +87,7 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
         if (postgresType == FLOAT8 || postgresType == FLOAT4) {
             double a = number(nokv);
             double b = number(postgres);
+            // Allowed: rounded-numbers
             // Equal numbers of the same type must have the same text.
             return (a == b || (Double.isNaN(a) && Double.isNaN(b)))
                     ? nokv.equals(postgres) || nokvType != postgresType || binary

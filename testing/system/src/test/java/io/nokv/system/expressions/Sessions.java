@@ -95,12 +95,14 @@ final class Sessions implements AutoCloseable {
                 && (nokv.state().startsWith("XX") || nokv.state().length() != 5 || nokv.state().equals("00000"))) {
             return Verdict.INTERNAL;
         }
+        // Allowed: extensions, unevaluated-errors
         if (postgres.failed()) {
             return !nokv.failed() && Set.of("22003", "22008", "22012").contains(postgres.state())
                     ? Verdict.UNCHECKED
                     : Verdict.INVALID;
         }
         if (nokv.failed()) {
+            // Allowed: rejected-statements
             return Verdict.REJECTED;
         }
         return agreement.holds(nokv, postgres) ? Verdict.SAME : Verdict.WRONG;
