@@ -47,7 +47,7 @@ class EveryScriptTest {
     /** In this script a number stands for a directory of each of two mounts. A cluster gives them different numbers, so such queries are left out. */
     private static final String SAME_NUMBERS = "mounts.iq";
     private static final Pattern SHARED_NUMBER = Pattern.compile("\\b(33554432|50331648)\\b");
-    private static final String MOUNT = "m";
+    static final String MOUNT = "m";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path directory;
@@ -71,7 +71,6 @@ class EveryScriptTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void aClusterAnswersAsOneServer(String script) throws Exception {
-        Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
         if (cluster == null) {
             cluster = startCluster(directory.resolve("cluster-" + script));
             try (NamespaceClient client = cluster.connect(0)) {
@@ -81,18 +80,9 @@ class EveryScriptTest {
         }
         int node = turn++ % ShuffledCluster.NODES;
         boolean isReusable = false;
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("alone-" + script),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0));
-                NamespaceClient alone = NamespaceClient.connect(server.grpcAddress(), 1);
-                NamespaceClient together = cluster.connect(node)) {
-            alone.registerMount(MOUNT);
-            plantTree(alone);
-            plantTree(together);
-            String differences;
-            try (Connection single = connect(server.jdbcAddress());
-                    Connection spread = connect(cluster.address(node, "jdbc"))) {
-                differences = differences(statements, single, spread, script.equals(SAME_NUMBERS));
-            }
+        try (NamespaceClient together = cluster.connect(node)) {
+            String differences = differences(script, directory.resolve("alone-" + script), together,
+                    cluster.address(node, "jdbc"));
             if (together.mounts().size() == 2) {
                 reset(together, cluster.address(node, "jdbc"));
                 isReusable = true;
@@ -101,6 +91,20 @@ class EveryScriptTest {
         } finally {
             if (!isReusable) {
                 stopCluster();
+            }
+        }
+    }
+
+    /** Runs a script in the empty mount of a cluster and at a new server in {@code data}, and returns the results that differ. */
+    static String differences(String script, Path data, Namespace together, String jdbcAddress) throws Exception {
+        Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
+        try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+                NamespaceClient alone = NamespaceClient.connect(server.grpcAddress(), 1)) {
+            alone.registerMount(MOUNT);
+            plantTree(alone);
+            plantTree(together);
+            try (Connection single = connect(server.jdbcAddress()); Connection spread = connect(jdbcAddress)) {
+                return differences(statements, single, spread, script.equals(SAME_NUMBERS));
             }
         }
     }
