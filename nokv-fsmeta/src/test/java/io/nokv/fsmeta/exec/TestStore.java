@@ -42,10 +42,10 @@ public enum TestStore {
     POSTGRES {
         @Override
         public TxnRunner open(Ports ports) {
-            return new KvTxnRunner(PostgresKv.open(InstalledPostgres.shared().database(), null, 1 << 20, "a test",
-                    KvOptions.defaults(), ports, reason -> {
+            return new KvTxnRunner(InstalledPostgres.shared().openStore(
+                    address -> PostgresKv.open(address, null, 1 << 20, "a test", KvOptions.defaults(), ports, reason -> {
                         throw new AssertionError(reason);
-                    }));
+                    })));
         }
 
         @Override

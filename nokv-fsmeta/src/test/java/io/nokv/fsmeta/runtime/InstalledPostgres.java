@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.kv.postgres.PostgresAddress;
+import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
@@ -22,6 +25,7 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -229,6 +233,25 @@ public final class InstalledPostgres implements AutoCloseable {
         PostgresAddress address = unused.isEmpty() ? database() : unused.pop();
         borrowed.put(user, address);
         return address;
+    }
+
+    /** Opens a store in a reused database. A later call takes the database back if the store has been closed by then. */
+    public synchronized PostgresKv openStore(Function<PostgresAddress, PostgresKv> open) {
+        List.copyOf(borrowed.keySet()).stream().filter(user -> user instanceof PostgresKv store && isClosed(store))
+                .forEach(this::release);
+        PostgresAddress address = unused.isEmpty() ? database() : unused.pop();
+        PostgresKv store = open.apply(address);
+        borrowed.put(store, address);
+        return store;
+    }
+
+    private static boolean isClosed(PostgresKv store) {
+        try {
+            store.requireOpen();
+            return false;
+        } catch (NokvException e) {
+            return e.code() == FailureCode.CLOSED;
+        }
     }
 
     /** Takes back the database of {@code user}, who has closed its connections. Idempotent. */
