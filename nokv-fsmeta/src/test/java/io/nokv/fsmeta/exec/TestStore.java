@@ -43,9 +43,10 @@ public enum TestStore {
         @Override
         public TxnRunner open(Ports ports) {
             return new KvTxnRunner(InstalledPostgres.shared().openStore(
-                    address -> PostgresKv.open(address, null, 1 << 20, "a test", KvOptions.defaults(), ports, reason -> {
-                        throw new AssertionError(reason);
-                    })));
+                    address -> PostgresKv.open(address, null, 1 << 20, "a test", KvOptions.defaults(), ports,
+                            reason -> {
+                                throw new AssertionError(reason);
+                            })));
         }
 
         @Override

@@ -77,7 +77,8 @@ final class AllowedExceptionsTest {
                         proof.getKey() + " has the broken link " + link.group());
             }
             for (MatchResult test : tests) {
-                assertTrue(hasTest(test.group(1), test.group(2)), proof.getKey() + " names the missing " + test.group());
+                assertTrue(hasTest(test.group(1), test.group(2)),
+                        proof.getKey() + " names the missing " + test.group());
             }
         }
     }

@@ -44,7 +44,7 @@ class WirePathsTest {
                 REQUEST.toBuilder().setChange(REQUEST.getChange().toBuilder().setMayFail(true)),
                 REQUEST.toBuilder().setChange(TransactStep.newBuilder().setApply(REQUEST)),
                 REQUEST.toBuilder().setChange(WireRequests.step(new Query.GetAttr("m", 1))))) {
-            assertEquals(Reason.INVALID_ARGUMENT, 
+            assertEquals(Reason.INVALID_ARGUMENT,
                     assertThrows(NamespaceException.class, () -> WirePaths.change(request.build(), 0)).reason(),
                     request::toString);
         }

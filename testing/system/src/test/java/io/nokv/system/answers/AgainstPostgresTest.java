@@ -95,7 +95,8 @@ final class AgainstPostgresTest {
         System.out.println(summary());
         assertTrue(differences.isEmpty(), () -> differences.size() + " differences" + String.join("\n", differences));
         assertTrue(failed.sum() * 10 <= compared.sum(), () -> failed + " of " + compared + " statements fail on both");
-        assertTrue(late.sum() * 2 <= compared.sum() || compared.sum() == 1, () -> late + " of " + compared + " statements were not compared");
+        assertTrue(late.sum() * 2 <= compared.sum() || compared.sum() == 1,
+                () -> late + " of " + compared + " statements were not compared");
     }
 
     /** The texts have every length up to 40 bytes and more, because the hash of PostgreSQL treats each remainder of 12 separately. */
