@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.sql.fake.FakeEmbedded;
+import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sqlline.SqlLine;
 
-/** The shell over our driver, against the fake engine behind a real endpoint. */
+/** The shell over our driver, against an engine in memory behind an endpoint. */
 class ShellTest {
     @TempDir
     static Path home;
@@ -47,7 +47,7 @@ class ShellTest {
 
     @BeforeEach
     void empty() {
-        shell(List.of("DELETE FROM kv"), null, "", Map.of());
+        shell(List.of("DELETE FROM files"), null, "", Map.of());
         out.reset();
         err.reset();
     }
@@ -68,7 +68,7 @@ class ShellTest {
 
     @Test
     void rowsGoToTheOutputAndNothingElseDoes() {
-        assertEquals(Shell.OK, shell(List.of("SELECT * FROM numbers(2)"), null, "", Map.of()), errors());
+        assertEquals(Shell.OK, shell(List.of(TestSql.numbers(2)), null, "", Map.of()), errors());
         assertEquals("""
                 +----+--------+------+-------------------------+-----+------+
                 | id |  name  | size |           at            | uid | gid  |
@@ -82,40 +82,39 @@ class ShellTest {
 
     @Test
     void aTableIsAsWideAsItsRows() {
-        assertEquals(Shell.OK, shell(List.of("SELECT * FROM wide(2)"), null, "", Map.of()), errors());
+        assertEquals(Shell.OK, shell(List.of(TestSql.wide(2)), null, "", Map.of()), errors());
         List<String> lines = output().lines().toList();
         assertEquals(6, lines.size());
         assertTrue(lines.get(3).length() > 100_000, lines.get(3).length() + " characters");
         out.reset();
-        assertEquals(Shell.OK, shell(List.of("!set maxwidth 60", "SELECT * FROM wide(2)"), null, "", Map.of()));
+        assertEquals(Shell.OK, shell(List.of("!set maxwidth 60", TestSql.wide(2)), null, "", Map.of()));
         assertEquals(60, output().lines().toList().get(3).length(), "unless told otherwise");
     }
 
     @Test
     void csvAndJsonAreThere() {
         assertEquals(Shell.OK,
-                shell(List.of("SELECT * FROM numbers(1)"), null, "", Map.of("outputFormat", "csv")));
+                shell(List.of(TestSql.numbers(1)), null, "", Map.of("outputFormat", "csv")));
         assertEquals("""
                 "id","name","size","at","uid","gid"
                 "0","file-0","0","2023-11-14 22:13:20.000","0",""
                 """,
                 output());
         out.reset();
-        assertEquals(Shell.OK, shell(List.of("INSERT INTO kv VALUES ('say \"a\" b', 1)", "SELECT * FROM kv"), null, "",
+        assertEquals(Shell.OK, shell(List.of(TestSql.insert("say \"a\" b", 1), TestSql.FILES), null, "",
                 Map.of("outputFormat", "csv")));
-        assertEquals("\"k\",\"v\"\n\"say \"\"a\"\" b\",\"1\"\n", output());
+        assertEquals("\"name\",\"size\"\n\"say \"\"a\"\" b\",\"1\"\n", output());
         out.reset();
         assertEquals(Shell.OK,
-                shell(List.of("SELECT * FROM kv"), null, "", Map.of("outputFormat", "json")));
+                shell(List.of(TestSql.FILES), null, "", Map.of("outputFormat", "json")));
         assertTrue(output().startsWith("{\"resultset\":["), output());
     }
 
     @Test
     void aScriptPrintsTheSameBytesEmbeddedAndRemote() throws SQLException {
-        List<String> script = List.of("INSERT INTO kv VALUES ('ä', 1); INSERT INTO kv VALUES ('b', -2)",
-                "SELECT * FROM kv; SELECT * FROM every_type; SELECT * FROM numbers(2500); !tables");
+        List<String> script = List.of(TestSql.insert("ä", 1) + "; " + TestSql.insert("b", 2),
+                TestSql.FILES + "; " + TestSql.EVERY_TYPE + "; " + TestSql.numbers(2500) + "; !tables");
         for (String format : List.of("table", "csv", "json", "vertical")) {
-            FakeEmbedded.reset("shell");
             empty();
             assertEquals(Shell.OK, shell(script, null, "", Map.of("outputFormat", format)), errors());
             String remote = output();
@@ -132,24 +131,25 @@ class ShellTest {
     @Test
     void itStopsAtTheFirstErrorWithANonZeroCode() {
         assertEquals(Shell.FAILED,
-                shell(List.of("INSERT INTO kv VALUES ('a', 1); SELEKT; INSERT INTO kv VALUES ('b', 2)"), null, "",
+                shell(List.of(TestSql.insert("a", 1) + "; SELEKT; " + TestSql.insert("b", 2)), null, "",
                         Map.of()));
-        assertTrue(errors().contains("'SELEKT' is not understood [SYNTAX]"), errors());
+        assertTrue(errors().contains("expected a statement (line 1, column 1) [SYNTAX_ERROR]"), errors());
         assertTrue(errors().contains("42601"), errors());
-        assertEquals(1, fixture.engine.valueOf("a"));
-        assertEquals(-1, fixture.engine.valueOf("b"), "not executed after the error");
+        assertEquals(1, fixture.engine.sizeOf("a"));
+        assertEquals(-1, fixture.engine.sizeOf("b"), "not executed after the error");
     }
 
     @Test
     void changesTellTheirRowsOnTheErrorStream() {
-        String changes = "INSERT INTO kv VALUES ('a', 1);\nUPDATE kv SET v = v + 5000000000;\n\nDELETE FROM kv";
+        String changes = TestSql.insert("a", 1)
+                + ";\nINSERT INTO files (path) VALUES ('/b'), ('/c');\n\nDELETE FROM files";
         for (String format : List.of("table", "csv", "json")) {
             assertEquals(Shell.OK, shell(List.of(changes), null, "", Map.of("outputFormat", format)));
-            assertEquals("1 row affected\n5000000000 rows affected\n1 row affected\n", errors());
+            assertEquals("1 row affected\n2 rows affected\n3 rows affected\n", errors());
             err.reset();
         }
         assertEquals(Shell.OK, shell(List.of(), null, changes, Map.of()));
-        assertEquals("line 1: 1 row affected\nline 2: 5000000000 rows affected\nline 4: 1 row affected\n", errors());
+        assertEquals("line 1: 1 row affected\nline 2: 2 rows affected\nline 4: 3 rows affected\n", errors());
         err.reset();
         assertEquals(Shell.OK, shell(List.of(changes), null, "", Map.of("silent", "true")));
         assertEquals("", errors());
@@ -158,7 +158,8 @@ class ShellTest {
 
     @Test
     void unfinishedStatementsEndItBeforeAnythingRuns(@TempDir Path dir) throws IOException {
-        String script = "INSERT INTO kv VALUES ('a', 1);\nINSERT INTO kv VALUES ('b, 2);\nINSERT INTO kv VALUES (c, 3)";
+        String script = TestSql.insert("a", 1)
+                + ";\nINSERT INTO files VALUES ('b, 2);\nINSERT INTO files VALUES (c, 3)";
         Path file = Files.writeString(dir.resolve("script.sql"), script);
         assertEquals(Shell.FAILED, shell(List.of(script), null, "", Map.of()));
         assertEquals(Shell.FAILED, shell(List.of(), null, script, Map.of()));
@@ -168,33 +169,33 @@ class ShellTest {
         String said = "line 2: the quote that starts here is not terminated; nothing was executed: 'b, 2);";
         assertEquals(List.of(said, "standard input, " + said, file + ", " + said, file + ", " + said),
                 lines.subList(0, 4));
-        assertEquals(-1, fixture.engine.valueOf("a"));
+        assertEquals(-1, fixture.engine.sizeOf("a"));
     }
 
     @Test
     void whatIsNotUtf8IsRefusedAndNeverStored() {
-        byte[] latin = "INSERT INTO kv VALUES ('ä', 1)".getBytes(StandardCharsets.ISO_8859_1);
+        byte[] latin = "INSERT INTO files (path) VALUES ('/ä')".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(Shell.FAILED, Shell.run(fixture.url(EndpointFixture.Way.OURS, fixture.port()), List.of(), null,
                 new Shell.Streams(new ByteArrayInputStream(latin), out, err, false)));
-        assertTrue(errors().startsWith("standard input, line 1, offset 24: byte 0xE4 is not valid UTF-8"), errors());
-        assertEquals(Shell.OK, shell(List.of("SELECT * FROM kv"), null, "", Map.of("outputFormat", "csv")));
-        assertEquals("\"k\",\"v\"\n", output());
+        assertTrue(errors().startsWith("standard input, line 1, offset 35: byte 0xE4 is not valid UTF-8"), errors());
+        assertEquals(Shell.OK, shell(List.of(TestSql.FILES), null, "", Map.of("outputFormat", "csv")));
+        assertEquals("\"name\",\"size\"\n", output());
     }
 
     @Test
     void forceGoesOnAfterFailuresAndEndsWithTheCodeOfOne() {
-        assertEquals(Shell.FAILED, shell(List.of(), null, "!set force true\nSELEKT;\nINSERT INTO kv VALUES ('b', 2)",
+        assertEquals(Shell.FAILED, shell(List.of(), null, "!set force true\nSELEKT;\n" + TestSql.insert("b", 2),
                 Map.of()));
-        assertEquals(2, fixture.engine.valueOf("b"));
+        assertEquals(2, fixture.engine.sizeOf("b"));
     }
 
     @Test
     void changesThatNobodyCommitsAreTold() {
         String warning = "the script ended without COMMIT";
-        assertEquals(Shell.OK, shell(List.of("!autocommit off", "INSERT INTO kv VALUES ('b', 2)", "!commit"), null, "",
+        assertEquals(Shell.OK, shell(List.of("!autocommit off", TestSql.insert("b", 2), "!commit"), null, "",
                 Map.of()), errors());
         assertFalse(errors().contains(warning), errors());
-        assertEquals(Shell.OK, shell(List.of("!autocommit off", "INSERT INTO kv VALUES ('c', 2)"), null, "", Map.of()));
+        assertEquals(Shell.OK, shell(List.of("!autocommit off", TestSql.insert("c", 2)), null, "", Map.of()));
         assertTrue(errors().contains(warning), errors());
 
         OpenTransaction block = new OpenTransaction();
@@ -220,29 +221,29 @@ class ShellTest {
         Path script = dir.resolve("script.sql");
         Files.writeString(script, """
                 -- a comment; with a semicolon
-                INSERT INTO kv VALUES ('x;y', 1);
+                INSERT INTO files (path, size) VALUES ('/x;y', 1);
                 /* another; one */
                 !set outputformat csv
-                SELECT * FROM
-                kv
+                SELECT name, size FROM
+                files
                 ;
-                SELECT * FROM kv""".replace("FROM\nkv\n;", "FROM kv;"));
+                SELECT name, size FROM files""");
         assertEquals(Shell.OK, shell(List.of(), script, "", Map.of()), errors());
-        assertEquals("\"k\",\"v\"\n\"x;y\",\"1\"\n".repeat(2), output());
+        assertEquals("\"name\",\"size\"\n\"x;y\",\"1\"\n".repeat(2), output());
     }
 
     @Test
     void pipedInputIsAScript() {
-        assertEquals(Shell.OK, shell(List.of(), null, "INSERT INTO kv VALUES ('ü', 1);\n!set outputformat csv\n"
-                + "SELECT * FROM kv;\n", Map.of()), errors());
-        assertEquals("\"k\",\"v\"\n\"ü\",\"1\"\n", output());
+        assertEquals(Shell.OK, shell(List.of(), null, TestSql.insert("ü", 1) + ";\n!set outputformat csv\n"
+                + TestSql.FILES + ";\n", Map.of()), errors());
+        assertEquals("\"name\",\"size\"\n\"ü\",\"1\"\n", output());
     }
 
     @Test
     void exitAndQuitEndIt() {
         for (String end : List.of("exit", "QUIT ;", "!quit")) {
             out.reset();
-            assertEquals(Shell.OK, shell(List.of("SELECT * FROM numbers(1)", end, "bogus"), null, "",
+            assertEquals(Shell.OK, shell(List.of(TestSql.numbers(1), end, "bogus"), null, "",
                     Map.of("outputFormat", "csv")), errors());
             assertEquals("", errors());
             assertTrue(output().contains("file-0"), output());
@@ -251,7 +252,7 @@ class ShellTest {
 
     @Test
     void anUnknownFormatIsRefusedWithThoseThereAre() {
-        assertEquals(Shell.USAGE, shell(List.of("SELECT * FROM numbers(1)"), null, "", Map.of("outputFormat", "foo")));
+        assertEquals(Shell.USAGE, shell(List.of(TestSql.numbers(1)), null, "", Map.of("outputFormat", "foo")));
         assertTrue(errors().startsWith("unknown output format foo; choose one of table, vertical, csv,"), errors());
         assertEquals("", output());
         assertEquals(new SqlLine().getOutputFormats().keySet(), new HashSet<>(Shell.FORMATS));
@@ -259,23 +260,24 @@ class ShellTest {
 
     @Test
     void sqllinesOwnCommandsWork() {
-        assertEquals(Shell.OK, shell(List.of("!tables", "!primarykeys kv"), null, "", Map.of("outputFormat", "csv")),
+        assertEquals(Shell.OK,
+                shell(List.of("!tables", "!primarykeys dentries"), null, "", Map.of("outputFormat", "csv")),
                 errors());
-        assertTrue(output().contains("\"NOKV\",\"kv\",\"TABLE\",\"keys and values\""), output());
-        assertTrue(output().contains("\"NOKV\",\"kv\",\"k\",\"1\",\"kv_pk\""), output());
+        assertTrue(output().contains("\"NOKV\",\"dentries\",\"TABLE\","), output());
+        assertTrue(output().contains("\"NOKV\",\"dentries\",\"mount\",\"1\",\"dentries_pk\""), output());
     }
 
     @Test
     void whatCannotWorkIsSaidPlainly() {
-        assertEquals(Shell.UNAVAILABLE, Shell.run("jdbc:nokv://127.0.0.1:1/main", List.of("SELECT * FROM kv"), null,
+        assertEquals(Shell.UNAVAILABLE, Shell.run("jdbc:nokv://127.0.0.1:1/main", List.of(TestSql.FILES), null,
                 new Shell.Streams(InputStreamless.NONE, out, err, false)));
         assertTrue(errors().contains("cannot connect to 127.0.0.1:1"), errors());
         err.reset();
-        assertEquals(Shell.UNAVAILABLE, Shell.run("jdbc:nokv:file:/tmp/x", List.of("SELECT * FROM kv"), null,
+        assertEquals(Shell.UNAVAILABLE, Shell.run("jdbc:nokv:file:/tmp/x", List.of(TestSql.FILES), null,
                 new Shell.Streams(InputStreamless.NONE, out, err, false)));
         assertTrue(errors().contains("URL needs the embedded database"), errors());
         err.reset();
-        assertEquals(Shell.USAGE, shell(List.of("SELECT * FROM kv"), null, "", Map.of("nonsense", "1")));
+        assertEquals(Shell.USAGE, shell(List.of(TestSql.FILES), null, "", Map.of("nonsense", "1")));
         assertTrue(errors().contains("nonsense"), errors());
         assertEquals(Shell.USAGE, shell(List.of(), Path.of("/does/not/exist.sql"), "", Map.of()));
         assertFalse(errors().contains("Exception"), errors());

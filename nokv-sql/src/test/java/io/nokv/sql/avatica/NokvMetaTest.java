@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.ThreadScheduler;
-import io.nokv.sql.fake.FakeEngine;
+import io.nokv.sql.engine.ProbedEngine;
+import io.nokv.sql.engine.TestSql;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,23 +26,25 @@ class NokvMetaTest {
 
     private final AtomicLong now = new AtomicLong();
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
-    private final FakeEngine engine = new FakeEngine();
-    private final NokvMeta meta = new NokvMeta(engine, MetaOptions.defaults().withIdleNanos(10 * MINUTE), new Clock() {
-        @Override
-        public long monotonicNanos() {
-            return now.get();
-        }
+    private final ProbedEngine engine = new ProbedEngine();
+    private final NokvMeta meta = new NokvMeta(engine,
+            MetaOptions.defaults().withDefaultMount(ProbedEngine.MOUNT).withIdleNanos(10 * MINUTE), new Clock() {
+                @Override
+                public long monotonicNanos() {
+                    return now.get();
+                }
 
-        @Override
-        public long wallNanos() {
-            return now.get();
-        }
-    }, scheduler);
+                @Override
+                public long wallNanos() {
+                    return now.get();
+                }
+            }, scheduler);
 
     @AfterEach
     void stop() {
         meta.close();
         scheduler.close();
+        engine.close();
         assertEquals(0, engine.openSessions.get());
         assertEquals(0, engine.openResults.get());
     }
@@ -65,9 +68,9 @@ class NokvMetaTest {
     void anIdleConnectionIsClosedAndSaysSoAfterwards() {
         ConnectionHandle idle = open("idle");
         ConnectionHandle busy = open("busy");
-        execute(idle, 1, "SELECT * FROM endless", 10);
+        execute(idle, 1, TestSql.ENDLESS, 10);
         now.addAndGet(9 * MINUTE);
-        execute(busy, 1, "SELECT * FROM numbers(1)", 10);
+        execute(busy, 1, TestSql.numbers(1), 10);
         meta.closeIdle();
         assertEquals(2, meta.connectionCount());
         now.addAndGet(MINUTE);
@@ -75,11 +78,11 @@ class NokvMetaTest {
         assertEquals(1, meta.connectionCount());
         assertEquals(0, engine.openResults.get(), "its result is gone with it");
         AvaticaRuntimeException e = assertThrows(AvaticaRuntimeException.class,
-                () -> execute(idle, 1, "SELECT * FROM numbers(1)", 10));
+                () -> execute(idle, 1, TestSql.numbers(1), 10));
         assertEquals("08003", e.getSqlState());
         assertTrue(e.getErrorMessage().contains("closed after 600 s without a request"), e.getErrorMessage());
         assertEquals("08006", state(() -> meta.commit(idle)));
-        execute(busy, 1, "SELECT * FROM numbers(1)", 10);
+        execute(busy, 1, TestSql.numbers(1), 10);
     }
 
     /** Vendor code 1 would make a stock client with transparent reconnection go on as if nothing had been lost. */
@@ -87,21 +90,21 @@ class NokvMetaTest {
     void anIdleTransactionIsRolledBackAndNotReconnectedSilently() {
         ConnectionHandle c = open("tx");
         meta.connectionSync(c, new org.apache.calcite.avatica.ConnectionPropertiesImpl().setAutoCommit(false));
-        execute(c, 1, "INSERT INTO kv VALUES ('a', 1)", 10);
+        execute(c, 1, TestSql.insert("a", 1), 10);
         now.addAndGet(11 * MINUTE);
         meta.closeIdle();
         AvaticaRuntimeException e = assertThrows(AvaticaRuntimeException.class,
-                () -> execute(c, 1, "INSERT INTO kv VALUES ('b', 1)", 10));
+                () -> execute(c, 1, TestSql.insert("b", 1), 10));
         assertEquals(0, e.getErrorCode());
         assertTrue(e.getErrorMessage().contains("its transaction was rolled back"), e.getErrorMessage());
-        assertEquals(0, engine.size());
+        assertEquals(0, engine.fileCount());
     }
 
     /** The stock client sends a fetch again when its answer is lost, without any id. */
     @Test
     void theLastFrameCanBeFetchedAgainAndNoOther() {
         ConnectionHandle c = open("c");
-        StatementHandle s = meta.prepare(c, "SELECT * FROM numbers(25)", -1);
+        StatementHandle s = meta.prepare(c, TestSql.numbers(25), -1);
         Meta.Frame first = meta.execute(s, List.of(), 10).resultSets.get(0).firstFrame;
         assertFalse(first.done);
         Meta.Frame second = meta.fetch(s, 10, 10);
@@ -117,9 +120,9 @@ class NokvMetaTest {
     void aStatementMadeByTheClientLivesAsLongAsItsResult() {
         ConnectionHandle c = open("c");
         int made = 1 << 30;
-        assertTrue(execute(c, made, "SELECT * FROM numbers(5)", 10).firstFrame.done);
+        assertTrue(execute(c, made, TestSql.numbers(5), 10).firstFrame.done);
         assertEquals("24000", state(() -> meta.fetch(new StatementHandle("c", made, null), 5, 10)));
-        assertFalse(execute(c, made, "SELECT * FROM numbers(15)", 10).firstFrame.done);
+        assertFalse(execute(c, made, TestSql.numbers(15), 10).firstFrame.done);
         assertTrue(meta.fetch(new StatementHandle("c", made, null), 10, 10).done);
         assertEquals("24000", state(() -> meta.fetch(new StatementHandle("c", made, null), 10, 10)));
     }

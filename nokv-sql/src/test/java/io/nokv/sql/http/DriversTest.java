@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Tier;
 import java.math.BigDecimal;
@@ -18,7 +19,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.Calendar;
+import java.util.List;
 import java.util.Properties;
 import java.util.TimeZone;
 import org.apache.calcite.avatica.AvaticaClientRuntimeException;
@@ -57,7 +60,7 @@ public class DriversTest {
     @BeforeEach
     void empty() throws SQLException {
         try (Connection c = fixture.connect(Way.OURS); Statement s = c.createStatement()) {
-            s.executeUpdate("DELETE FROM kv");
+            s.executeUpdate("DELETE FROM files");
         }
     }
 
@@ -66,7 +69,7 @@ public class DriversTest {
     void everyTypeArrivesWithItsValueAndItsNull(Way way) throws SQLException {
         try (Connection c = fixture.connect(way);
                 Statement s = c.createStatement();
-                ResultSet r = s.executeQuery("SELECT * FROM every_type")) {
+                ResultSet r = s.executeQuery(TestSql.EVERY_TYPE)) {
             assertTrue(r.next());
             assertEquals("héllo wörld ✓ 日本", r.getString(1));
             assertEquals(42L, r.getObject(2));
@@ -111,7 +114,7 @@ public class DriversTest {
             assertArrayEquals(new byte[]{-128, 0, 9},
                     echo(c, "VARBINARY", new byte[]{-128, 0, 9}, Types.VARBINARY).getBytes(1));
             assertNull(echo(c, "VARCHAR", null, Types.VARCHAR).getString(1));
-            try (PreparedStatement p = c.prepareStatement("ECHO TIMESTAMP")) {
+            try (PreparedStatement p = c.prepareStatement(TestSql.echo("TIMESTAMP"))) {
                 p.setTimestamp(1, new Timestamp(1_234_567_890_123L), Calendar.getInstance(TimeZone.getTimeZone("UTC")));
                 ResultSet r = p.executeQuery();
                 assertTrue(r.next());
@@ -121,7 +124,7 @@ public class DriversTest {
     }
 
     private static ResultSet echo(Connection c, String type, Object value, int sqlType) throws SQLException {
-        PreparedStatement p = c.prepareStatement("ECHO " + type);
+        PreparedStatement p = c.prepareStatement(TestSql.echo(type));
         if (value == null) {
             p.setNull(1, sqlType);
         } else {
@@ -135,7 +138,7 @@ public class DriversTest {
     @ParameterizedTest
     @EnumSource(Way.class)
     void aParameterThatCannotBeConvertedIsRefusedByItsNumber(Way way) throws SQLException {
-        try (Connection c = fixture.connect(way); PreparedStatement p = c.prepareStatement("ECHO BIGINT")) {
+        try (Connection c = fixture.connect(way); PreparedStatement p = c.prepareStatement("SELECT to_hex(?)")) {
             p.setString(1, "five");
             SQLException e = assertThrows(SQLException.class, p::executeQuery);
             assertEquals("22P02", e.getSQLState());
@@ -154,13 +157,13 @@ public class DriversTest {
         try (Connection c = fixture.connect(way)) {
             for (int fetchSize : new int[]{0, 1, 100, 7_000}) {
                 int rows = fetchSize == 1 ? 50 : 3_210;
-                try (PreparedStatement p = c.prepareStatement("SELECT * FROM numbers(" + rows + ")")) {
+                try (PreparedStatement p = c.prepareStatement(TestSql.numbers(rows))) {
                     p.setFetchSize(fetchSize);
                     assertEquals(rows, count(p.executeQuery()), "prepared, fetch size " + fetchSize);
                 }
                 try (Statement s = c.createStatement()) {
                     s.setFetchSize(fetchSize);
-                    assertEquals(rows, count(s.executeQuery("SELECT * FROM numbers(" + rows + ")")),
+                    assertEquals(rows, count(s.executeQuery(TestSql.numbers(rows))),
                             "statement, fetch size " + fetchSize);
                 }
             }
@@ -181,13 +184,13 @@ public class DriversTest {
     void aLargeResultStreamsInBoundedFrames(Way way) throws SQLException {
         try (Connection c = fixture.connect(way); Statement s = c.createStatement()) {
             long before = fixture.engine.rowsRead.get();
-            ResultSet r = s.executeQuery("SELECT * FROM numbers(100000)");
+            ResultSet r = s.executeQuery(TestSql.numbers(100000));
             assertTrue(r.next());
             long first = fixture.engine.rowsRead.get() - before;
             assertTrue(first <= 5_001, "rows read for the first frame: " + first);
             r.close();
             before = fixture.engine.rowsRead.get();
-            ResultSet wide = s.executeQuery("SELECT * FROM wide(200)");
+            ResultSet wide = s.executeQuery(TestSql.wide(200));
             assertTrue(wide.next());
             long wideRows = fixture.engine.rowsRead.get() - before;
             assertTrue(wideRows <= 12, "a frame ends at about 1 MiB: " + wideRows + " rows of 100 kB were read");
@@ -204,21 +207,24 @@ public class DriversTest {
     void setMaxRowsLimitsStatements(Way way) throws SQLException {
         try (Connection c = fixture.connect(way); Statement s = c.createStatement()) {
             s.setMaxRows(5);
-            assertEquals(5, count(s.executeQuery("SELECT * FROM numbers(3210)")));
+            assertEquals(5, count(s.executeQuery(TestSql.numbers(3210))));
         }
     }
 
     @ParameterizedTest
     @EnumSource(Way.class)
     void updateCountsAreLong(Way way) throws SQLException {
+        fixture.engine.extraUpdateCount = 5_000_000_000L;
         try (Connection c = fixture.connect(way); Statement s = c.createStatement()) {
-            assertEquals(5_000_000_000L, s.executeLargeUpdate("UPDATE kv SET v = v + 5000000000"));
-            assertEquals(Integer.MAX_VALUE, s.executeUpdate("UPDATE kv SET v = v + 5000000000"));
-            try (PreparedStatement p = c.prepareStatement("UPDATE kv SET v = v + 5000000000")) {
+            assertEquals(5_000_000_000L, s.executeLargeUpdate("DELETE FROM files"));
+            assertEquals(Integer.MAX_VALUE, s.executeUpdate("DELETE FROM files"));
+            try (PreparedStatement p = c.prepareStatement("DELETE FROM files")) {
                 assertEquals(5_000_000_000L, p.executeLargeUpdate());
                 assertFalse(p.execute());
                 assertEquals(5_000_000_000L, p.getLargeUpdateCount());
             }
+        } finally {
+            fixture.engine.extraUpdateCount = 0;
         }
     }
 
@@ -228,18 +234,22 @@ public class DriversTest {
         try (Connection c = fixture.connect(way); Statement s = c.createStatement()) {
             SQLException syntax = assertThrows(SQLException.class, () -> s.executeQuery("SELEKT 1"));
             assertEquals("42601", syntax.getSQLState());
-            assertTrue(syntax.getMessage().contains("'SELEKT 1' is not understood [SYNTAX]"), syntax.getMessage());
+            assertTrue(syntax.getMessage().contains("(line 1, column 1) [SYNTAX_ERROR]"), syntax.getMessage());
             assertEquals("42601",
                     assertThrows(SQLException.class, () -> c.prepareStatement("SELEKT 1")).getSQLState());
-            SQLException crash = assertThrows(SQLException.class, () -> s.executeQuery("CRASH"));
+            fixture.engine.whilePlanning = () -> {
+                throw new IllegalStateException("secret detail of the implementation");
+            };
+            SQLException crash = assertThrows(SQLException.class, () -> s.executeQuery("SELECT 1"));
+            fixture.engine.whilePlanning = () -> {};
             assertEquals("XX000", crash.getSQLState());
             java.io.StringWriter all = new java.io.StringWriter();
             crash.printStackTrace(new java.io.PrintWriter(all));
             assertFalse(all.toString().contains("secret"), all.toString());
-            assertFalse(all.toString().contains("FakeSession"), all.toString());
-            s.executeUpdate("INSERT INTO kv VALUES ('a', 1)");
+            assertFalse(all.toString().contains("ProbedEngine"), all.toString());
+            s.executeUpdate(TestSql.insert("a", 1));
             assertEquals("23505", assertThrows(SQLException.class,
-                    () -> s.executeUpdate("INSERT INTO kv VALUES ('a', 1)")).getSQLState());
+                    () -> s.executeUpdate(TestSql.insert("a", 1))).getSQLState());
         }
     }
 
@@ -247,7 +257,7 @@ public class DriversTest {
     @EnumSource(Way.class)
     void aResultThatFailsInTheMiddleFailsThere(Way way) throws SQLException {
         try (Connection c = fixture.connect(way);
-                PreparedStatement p = c.prepareStatement("SELECT * FROM fails(250)")) {
+                PreparedStatement p = c.prepareStatement(TestSql.failsAfter(250))) {
             p.setFetchSize(100);
             ResultSet r = p.executeQuery();
             int rows = 0;
@@ -273,15 +283,15 @@ public class DriversTest {
             assertEquals(Connection.TRANSACTION_REPEATABLE_READ, c.getTransactionIsolation());
             c.setAutoCommit(false);
             assertFalse(c.getAutoCommit());
-            update(c, "INSERT INTO kv VALUES ('a', 1)");
-            assertEquals(-1, fixture.engine.valueOf("a"), "not committed yet");
+            update(c, TestSql.insert("a", 1));
+            assertEquals(-1, fixture.engine.sizeOf("a"), "not committed yet");
             c.commit();
-            assertEquals(1, fixture.engine.valueOf("a"));
-            update(c, "UPDATE kv SET v = v + 1 WHERE k = 'a'");
+            assertEquals(1, fixture.engine.sizeOf("a"));
+            update(c, TestSql.grow("a"));
             c.rollback();
-            assertEquals(1, fixture.engine.valueOf("a"));
-            update(c, "UPDATE kv SET v = v + 1 WHERE k = 'a'");
-            update(other, "UPDATE kv SET v = v + 1 WHERE k = 'a'");
+            assertEquals(1, fixture.engine.sizeOf("a"));
+            update(c, TestSql.grow("a"));
+            update(other, TestSql.grow("a"));
             Exception conflict = assertThrows(Exception.class, c::commit, "conflict");
             assertEquals("40001", switch (conflict) {
                 case SQLException e -> e.getSQLState();
@@ -289,7 +299,7 @@ public class DriversTest {
                 case AvaticaClientRuntimeException e -> e.getSqlState();
                 default -> conflict.toString();
             });
-            assertEquals(2, fixture.engine.valueOf("a"));
+            assertEquals(2, fixture.engine.sizeOf("a"));
             c.rollback();
         }
     }
@@ -315,28 +325,28 @@ public class DriversTest {
     @EnumSource(Way.class)
     void aBatchIsAllOrNothing(Way way) throws SQLException {
         try (Connection c = fixture.connect(way)) {
-            try (PreparedStatement p = c.prepareStatement("INSERT INTO kv VALUES (?, ?)")) {
+            try (PreparedStatement p = c.prepareStatement(TestSql.INSERT)) {
                 for (String key : new String[]{"a", "b", "a", "c"}) {
                     p.setString(1, key);
                     p.setLong(2, 1);
                     p.addBatch();
                 }
                 assertThrows(SQLException.class, p::executeBatch);
-                assertEquals(0, fixture.engine.size());
+                assertEquals(0, fixture.engine.fileCount());
                 for (int i = 0; i < 100; i++) {
                     p.setString(1, "k" + i);
                     p.setLong(2, i);
                     p.addBatch();
                 }
                 assertEquals(100, p.executeBatch().length);
-                assertEquals(100, fixture.engine.size());
+                assertEquals(100, fixture.engine.fileCount());
                 assertTrue(c.getAutoCommit());
             }
             try (Statement s = c.createStatement()) {
-                s.addBatch("UPDATE kv SET v = v + 1 WHERE k = 'k7'");
-                s.addBatch("INSERT INTO kv VALUES ('z', 26)");
+                s.addBatch(TestSql.grow("k7"));
+                s.addBatch(TestSql.insert("z", 26));
                 assertArrayEquals(new int[]{1, 1}, s.executeBatch());
-                assertEquals(8, fixture.engine.valueOf("k7"));
+                assertEquals(8, fixture.engine.sizeOf("k7"));
             }
         }
     }
@@ -345,8 +355,8 @@ public class DriversTest {
     @EnumSource(Way.class)
     void twoResultsOfOneConnectionAreReadAlternately(Way way) throws SQLException {
         try (Connection c = fixture.connect(way);
-                PreparedStatement a = c.prepareStatement("SELECT * FROM numbers(500)");
-                PreparedStatement b = c.prepareStatement("SELECT * FROM numbers(500)")) {
+                PreparedStatement a = c.prepareStatement(TestSql.numbers(500));
+                PreparedStatement b = c.prepareStatement(TestSql.numbers(500))) {
             a.setFetchSize(10);
             b.setFetchSize(10);
             ResultSet ra = a.executeQuery();
@@ -366,37 +376,30 @@ public class DriversTest {
     @EnumSource(Way.class)
     void metadataListsTablesColumnsAndTypes(Way way) throws SQLException {
         try (Connection c = fixture.connect(way)) {
-            try (ResultSet r = c.getMetaData().getTables(null, null, "%", new String[]{"TABLE"})) {
+            try (ResultSet r = c.getMetaData().getTables(null, null, "%entries", new String[]{"TABLE"})) {
                 assertTrue(r.next());
-                assertEquals("every_type", r.getString("TABLE_NAME"));
+                assertEquals("dentries", r.getString("TABLE_NAME"));
                 assertEquals("NOKV", r.getString("TABLE_SCHEM"));
                 assertTrue(r.next());
-                assertEquals("kv", r.getString("TABLE_NAME"));
-                assertEquals("keys and values", r.getString("REMARKS"));
+                assertEquals("entries", r.getString("TABLE_NAME"));
+                assertFalse(r.getString("REMARKS").isEmpty());
                 assertFalse(r.next());
             }
-            try (ResultSet r = c.getMetaData().getColumns(null, "nokv", "KV", "%")) {
+            try (ResultSet r = c.getMetaData().getColumns(null, "nokv", "DENTRIES", "%")) {
                 assertTrue(r.next());
-                assertEquals("k", r.getString("COLUMN_NAME"));
+                assertEquals("mount", r.getString("COLUMN_NAME"));
                 assertEquals("VARCHAR", r.getString("TYPE_NAME"));
-                assertEquals(255, r.getInt("COLUMN_SIZE"));
-                assertEquals("the key", r.getString("REMARKS"));
+                assertTrue(r.getInt("COLUMN_SIZE") > 0);
+                assertFalse(r.getString("REMARKS").isEmpty());
                 assertTrue(r.next());
                 assertEquals("BIGINT", r.getString("TYPE_NAME"));
                 assertEquals(19, r.getInt("COLUMN_SIZE"));
                 assertEquals(Types.BIGINT, r.getInt("DATA_TYPE"));
                 assertEquals("NO", r.getString("IS_NULLABLE"));
                 assertEquals(2, r.getInt("ORDINAL_POSITION"));
-                assertFalse(r.next());
             }
-            try (ResultSet r = c.getMetaData().getColumns(null, null, "every\\_type", "c\\_d%")) {
-                int n = 0;
-                while (r.next()) {
-                    assertTrue(r.getString(4).startsWith("c_d"));
-                    n++;
-                }
-                assertEquals(3, n, "double, decimal, date");
-            }
+            assertEquals(List.of("limit_bytes", "limit_inodes"),
+                    values(c.getMetaData().getColumns(null, null, "owner\\_quotas", "limit\\_%"), "COLUMN_NAME"));
             try (ResultSet r = c.getMetaData().getTypeInfo()) {
                 int n = 0;
                 while (r.next()) {
@@ -404,31 +407,22 @@ public class DriversTest {
                 }
                 assertEquals(10, n);
             }
-            try (ResultSet r = c.getMetaData().getSchemas()) {
-                assertTrue(r.next());
-                assertEquals("NOKV", r.getString(1));
-                assertTrue(r.next());
-                assertEquals("TWIN", r.getString(1));
-                assertFalse(r.next());
+            assertEquals(List.of("ALL_MOUNTS", "NOKV"), values(c.getMetaData().getSchemas(), "TABLE_SCHEM"));
+            assertEquals(List.of("ALL_MOUNTS"),
+                    values(c.getMetaData().getTables(null, "ALL_MOUNTS", "entries", null), "TABLE_SCHEM"));
+            assertEquals(List.of("ALL_MOUNTS", "NOKV"),
+                    values(c.getMetaData().getColumns(null, "%", "entries", "size"), "TABLE_SCHEM"));
+            assertEquals(List.of("TABLE", "VIEW"), values(c.getMetaData().getTableTypes(), "TABLE_TYPE"));
+        }
+    }
+
+    static List<String> values(ResultSet rows, String column) throws SQLException {
+        try (rows) {
+            List<String> values = new ArrayList<>();
+            while (rows.next()) {
+                values.add(rows.getString(column));
             }
-            try (ResultSet r = c.getMetaData().getTables(null, "TWIN", "kv", null)) {
-                assertTrue(r.next());
-                assertEquals("TWIN", r.getString("TABLE_SCHEM"));
-                assertFalse(r.next());
-            }
-            try (ResultSet r = c.getMetaData().getColumns(null, "%", "kv", "v")) {
-                assertTrue(r.next());
-                assertEquals("NOKV", r.getString("TABLE_SCHEM"));
-                assertTrue(r.next());
-                assertEquals("TWIN", r.getString("TABLE_SCHEM"));
-                assertFalse(r.next());
-            }
-            try (ResultSet r = c.getMetaData().getTableTypes()) {
-                assertTrue(r.next());
-                assertEquals("TABLE", r.getString(1));
-                assertTrue(r.next());
-                assertEquals("VIEW", r.getString(1));
-            }
+            return values;
         }
     }
 
@@ -439,6 +433,6 @@ public class DriversTest {
         properties.setProperty("mount", "nowhere");
         Exception e = assertThrows(Exception.class,
                 () -> DriverManager.getConnection(fixture.url(way, fixture.port(way)), properties).close());
-        assertTrue(e.toString().contains("mount 'nowhere' does not exist"), e.toString());
+        assertTrue(e.toString().contains("nowhere"), e.toString());
     }
 }

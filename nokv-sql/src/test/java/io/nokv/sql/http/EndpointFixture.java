@@ -4,21 +4,21 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.sql.avatica.MetaOptions;
-import io.nokv.sql.fake.FakeEngine;
+import io.nokv.sql.engine.ProbedEngine;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Properties;
 
-/** The fake engine behind a real endpoint on a free port, with one way in per driver. */
+/** An engine in memory behind an endpoint on a free port, with one way in per driver. */
 public class EndpointFixture implements AutoCloseable {
     /** A driver and a codec. */
     public enum Way {
         OURS, STOCK_JSON, STOCK_PROTOBUF
     }
 
-    public final FakeEngine engine = new FakeEngine();
+    public final ProbedEngine engine = new ProbedEngine();
     public final ThreadScheduler scheduler = new ThreadScheduler(1);
     public final AvaticaEndpoint endpoint;
 
@@ -57,5 +57,6 @@ public class EndpointFixture implements AutoCloseable {
     public void close() {
         endpoint.close();
         scheduler.close();
+        engine.close();
     }
 }

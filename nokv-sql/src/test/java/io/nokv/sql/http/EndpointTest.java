@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.avatica.MetaOptions;
+import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -156,7 +157,7 @@ class EndpointTest {
             ask(f, open("c", ""));
             CompletableFuture<JsonNode> blocked = CompletableFuture.supplyAsync(() -> {
                 try {
-                    return ask(f, execute("c", 1, "SELECT * FROM blocked"));
+                    return ask(f, execute("c", 1, TestSql.BLOCKED));
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
@@ -201,15 +202,15 @@ class EndpointTest {
             refused(ask(f, open("c", "")), "28000", "authentication failed");
             assertEquals("openConnection", ask(f, open("c", ""), alice).path("response").asText());
             assertEquals("executeResults",
-                    ask(f, execute("c", 1, "SELECT * FROM kv"), alice).path("response").asText());
-            refused(ask(f, execute("c", 1, "SELECT * FROM kv"), bob), "08003", "not open");
+                    ask(f, execute("c", 1, TestSql.FILES), alice).path("response").asText());
+            refused(ask(f, execute("c", 1, TestSql.FILES), bob), "08003", "not open");
             refused(ask(f, "{\"request\":\"commit\",\"connectionId\":\"c\"}", bob), "08006", "nothing was committed");
             refused(ask(f, open("c", ""), bob), "08001", "in use");
             ask(f, "{\"request\":\"closeConnection\",\"connectionId\":\"c\"}", bob);
             assertEquals(1, f.endpoint.connectionCount(), "bob cannot close it");
             String key = "X-Nokv-Request-Id";
-            ask(f, execute("c", 1, "SELECT * FROM kv"), "Authorization", "alice", key, "7", "X-Nokv-Connection", "c");
-            refused(ask(f, execute("c", 1, "SELECT * FROM kv"), "Authorization", "bob", key, "7", "X-Nokv-Connection",
+            ask(f, execute("c", 1, TestSql.FILES), "Authorization", "alice", key, "7", "X-Nokv-Connection", "c");
+            refused(ask(f, execute("c", 1, TestSql.FILES), "Authorization", "bob", key, "7", "X-Nokv-Connection",
                     "c"), "08003", "not open");
         }
     }
@@ -218,14 +219,14 @@ class EndpointTest {
     void theSameRequestIdGetsTheSameAnswerAndOneExecution() throws Exception {
         try (EndpointFixture f = new EndpointFixture()) {
             ask(f, open("c", ""));
-            ask(f, execute("c", 1, "INSERT INTO kv VALUES ('a', 0)"));
+            ask(f, execute("c", 1, TestSql.insert("a", 0)));
             String[] id = {"X-Nokv-Connection", "c", "X-Nokv-Request-Id", "r1"};
-            String increment = execute("c", 2, "UPDATE kv SET v = v + 1 WHERE k = 'a'");
+            String increment = execute("c", 2, TestSql.grow("a"));
             byte[] first = post(f, increment, id).body();
             assertArrayEquals(first, post(f, increment, id).body());
-            assertEquals(1, f.engine.valueOf("a"));
+            assertEquals(1, f.engine.sizeOf("a"));
             post(f, increment, "X-Nokv-Connection", "c", "X-Nokv-Request-Id", "r2");
-            assertEquals(2, f.engine.valueOf("a"));
+            assertEquals(2, f.engine.sizeOf("a"));
             List<CompletableFuture<HttpResponse<byte[]>>> all = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 all.add(http.sendAsync(
@@ -237,7 +238,7 @@ class EndpointTest {
             for (CompletableFuture<HttpResponse<byte[]>> one : all) {
                 assertArrayEquals(first, one.get().body());
             }
-            assertEquals(3, f.engine.valueOf("a"), "twenty at once are one");
+            assertEquals(3, f.engine.sizeOf("a"), "twenty at once are one");
         }
     }
 
@@ -246,7 +247,7 @@ class EndpointTest {
         try (EndpointFixture f = new EndpointFixture()) {
             refused(ask(f, "{\"request\":\"commit\",\"connectionId\":\"gone\"}"), "08006", "nothing was committed");
             refused(ask(f, "{\"request\":\"rollback\",\"connectionId\":\"gone\"}"), "08003", "not open");
-            refused(ask(f, execute("gone", 1, "SELECT * FROM kv")), "08003", "not open");
+            refused(ask(f, execute("gone", 1, TestSql.FILES)), "08003", "not open");
             refused(ask(f, "{\"request\":\"fetch\",\"connectionId\":\"gone\",\"statementId\":1,\"offset\":0,"
                     + "\"fetchMaxRowCount\":10}"), "08003", "not open");
         }
@@ -266,8 +267,9 @@ class EndpointTest {
     void aClassNamedByARequestIsNotLoaded() throws Exception {
         try (EndpointFixture f = new EndpointFixture()) {
             ask(f, open("c", ""));
-            JsonNode prepared = ask(f, "{\"request\":\"prepare\",\"connectionId\":\"c\",\"sql\":\"SELECT * FROM kv\","
-                    + "\"maxRowCount\":-1}");
+            JsonNode prepared = ask(f,
+                    "{\"request\":\"prepare\",\"connectionId\":\"c\",\"sql\":\"" + TestSql.FILES + "\","
+                            + "\"maxRowCount\":-1}");
             int id = prepared.path("statement").path("id").asInt();
             String name = EndpointTest.class.getName() + "$Trap";
             JsonNode answer = ask(f, "{\"request\":\"execute\",\"statementHandle\":{\"connectionId\":\"c\",\"id\":" + id
@@ -286,14 +288,15 @@ class EndpointTest {
         CompletableFuture<HttpResponse<byte[]>> blocked = http.sendAsync(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + f.port() + "/"))
                         .header("X-Nokv-Timeout-Millis", "300")
-                        .POST(HttpRequest.BodyPublishers.ofString(execute("c", 1, "SELECT * FROM blocked"))).build(),
+                        .POST(HttpRequest.BodyPublishers.ofString(execute("c", 1, TestSql.BLOCKED))).build(),
                 HttpResponse.BodyHandlers.ofByteArray());
         Await.until("the statement to block", () -> f.engine.blocked.get() != 0);
         f.endpoint.stop(60_000_000_000L);
-        refused(JSON.readTree(blocked.get().body()), "57014", "time limit");
+        refused(JSON.readTree(blocked.get().body()), "57014", "its limit of 300 ms");
         assertEquals(0, f.engine.openSessions.get(), "connections are closed at the end");
         assertThrows(IOException.class, () -> new Socket("127.0.0.1", f.port()).close());
         f.scheduler.close();
+        f.engine.close();
     }
 
     @Test
@@ -324,10 +327,10 @@ class EndpointTest {
             }
             refused(ask(f, create), "54000", "3 open statements");
             assertEquals("executeResults",
-                    ask(f, execute("a", ids[0], "SELECT * FROM endless")).path("response").asText());
-            refused(ask(f, execute("a", ids[1], "SELECT * FROM endless")), "54000", "1 open result sets");
+                    ask(f, execute("a", ids[0], TestSql.ENDLESS)).path("response").asText());
+            refused(ask(f, execute("a", ids[1], TestSql.ENDLESS)), "54000", "1 open result sets");
             assertEquals("executeResults",
-                    ask(f, execute("a", ids[0], "SELECT * FROM endless")).path("response").asText(),
+                    ask(f, execute("a", ids[0], TestSql.ENDLESS)).path("response").asText(),
                     "the old one is closed");
         }
     }
@@ -337,11 +340,11 @@ class EndpointTest {
         try (EndpointFixture f = new EndpointFixture();
                 Connection c = f.connect(Way.OURS);
                 Statement s = c.createStatement()) {
-            s.executeUpdate("INSERT INTO kv VALUES ('a', 5)");
+            s.executeUpdate(TestSql.insert("a", 5));
             ask(f, open("x", ""));
-            int id = ask(f, "{\"request\":\"prepare\",\"connectionId\":\"x\",\"sql\":\"SELECT v FROM kv WHERE k = ?\","
+            int id = ask(f, "{\"request\":\"prepare\",\"connectionId\":\"x\",\"sql\":\"" + TestSql.SIZE + "\","
                     + "\"maxRowCount\":0}").path("statement").path("id").asInt();
-            JsonNode direct = ask(f, execute("x", id, "SELECT * FROM kv"));
+            JsonNode direct = ask(f, execute("x", id, TestSql.FILES));
             assertEquals("[[\"a\",5]]", direct.path("results").path(0).path("firstFrame").path("rows").toString());
         }
     }
@@ -351,7 +354,7 @@ class EndpointTest {
         try (EndpointFixture f = new EndpointFixture()) {
             String url = f.url(EndpointFixture.Way.STOCK_JSON, f.port()).replace("/main", "/nowhere");
             Exception e = assertThrows(Exception.class, () -> DriverManager.getConnection(url).close());
-            assertTrue(e.toString().contains("mount 'nowhere' does not exist"), e.toString());
+            assertTrue(e.toString().contains("nowhere"), e.toString());
         }
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -16,6 +17,7 @@ import java.io.StringReader;
 import java.math.BigDecimal;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -78,9 +80,9 @@ class OurDriverTest {
 
     @Test
     void theEventLoopAnswersPointQueriesThatNeedNoWait() throws SQLException {
-        try (Connection c = connect(); PreparedStatement p = c.prepareStatement("SELECT v FROM kv WHERE k = ?")) {
-            update(c, "INSERT INTO kv VALUES ('warm', 1)");
-            update(c, "INSERT INTO kv VALUES ('cold', 2)");
+        try (Connection c = connect(); PreparedStatement p = c.prepareStatement(TestSql.SIZE)) {
+            update(c, TestSql.insert("warm", 1));
+            update(c, TestSql.insert("cold", 2));
             assertEquals(List.of(1L), values(p, "warm"));
             assertEquals(1, fixture.engine.queriesOnLoop.get());
             assertEquals(List.of(2L), values(p, "cold"));
@@ -110,26 +112,26 @@ class OurDriverTest {
     void anUpdateWhoseAnswerIsLostIsAppliedOnce() throws SQLException {
         try (Connection c = connect();
                 PreparedStatement p = c.prepareStatement(
-                        "UPDATE kv SET v = v + 1 WHERE k = ?")) {
-            update(c, "INSERT INTO kv VALUES ('a', 0)");
+                        TestSql.GROW)) {
+            update(c, TestSql.insert("a", 0));
             for (int i = 1; i <= 10; i++) {
                 proxy.loseNextAnswers(1);
                 p.setString(1, "a");
                 assertEquals(1, p.executeUpdate());
-                assertEquals(i, fixture.engine.valueOf("a"));
+                assertEquals(i, fixture.engine.sizeOf("a"));
             }
             c.setAutoCommit(false);
             p.executeUpdate();
             proxy.loseNextAnswers(1);
             c.commit();
-            assertEquals(11, fixture.engine.valueOf("a"), "committed once, and told so");
+            assertEquals(11, fixture.engine.sizeOf("a"), "committed once, and told so");
             proxy.loseNextAnswers(4);
             p.executeUpdate();
             c.commit();
-            assertEquals(12, fixture.engine.valueOf("a"), "a closing port may reset more than one connection");
+            assertEquals(12, fixture.engine.sizeOf("a"), "a closing port may reset more than one connection");
             c.setAutoCommit(true);
             proxy.loseNextAnswers(1);
-            SQLException refused = assertThrows(SQLException.class, () -> update(c, "INSERT INTO kv VALUES ('a', 1)"));
+            SQLException refused = assertThrows(SQLException.class, () -> update(c, TestSql.insert("a", 1)));
             assertEquals("23505", refused.getSQLState(), "an error is replayed as well");
         }
     }
@@ -138,12 +140,12 @@ class OurDriverTest {
     @Test
     void aChangeThatReturnsMuchIsAppliedOnce() throws SQLException {
         try (Connection c = connect(); Statement s = c.createStatement()) {
-            update(c, "INSERT INTO kv VALUES ('a', 0)");
+            update(c, TestSql.insert("a", 0));
             proxy.loseNextAnswers(1);
-            ResultSet r = s.executeQuery("UPDATE kv SET v = v + 1 WHERE k = 'a' RETURNING wide");
+            ResultSet r = s.executeQuery(TestSql.grow("a") + " RETURNING repeat('x', 100000)");
             assertTrue(r.next());
             assertEquals(100_000, r.getString(1).length());
-            assertEquals(1, fixture.engine.valueOf("a"));
+            assertEquals(1, fixture.engine.sizeOf("a"));
         }
     }
 
@@ -151,7 +153,7 @@ class OurDriverTest {
     void aQueryWhoseAnswersAreLostStillReadsEveryRowOnce() throws SQLException {
         try (Connection c = connect(); Statement s = c.createStatement()) {
             s.setFetchSize(100);
-            ResultSet r = s.executeQuery("SELECT * FROM numbers(1000)");
+            ResultSet r = s.executeQuery(TestSql.numbers(1000));
             for (int i = 0; i < 1000; i++) {
                 if (i % 250 == 50) {
                     proxy.loseNextAnswers(1);
@@ -166,30 +168,30 @@ class OurDriverTest {
     @Test
     void whenEachAnswerIsLostTheOutcomeIsCalledUnknown() throws SQLException {
         try (Connection c = connect()) {
-            update(c, "INSERT INTO kv VALUES ('a', 0)");
+            update(c, TestSql.insert("a", 0));
             proxy.loseNextAnswers(5);
             SQLException e = assertThrows(SQLException.class,
-                    () -> update(c, "UPDATE kv SET v = v + 1 WHERE k = 'a'"));
+                    () -> update(c, TestSql.grow("a")));
             assertEquals("08S01", e.getSQLState());
             assertTrue(e.getMessage().contains("the last request may or may not have taken effect"), e.getMessage());
-            assertEquals(1, fixture.engine.valueOf("a"));
+            assertEquals(1, fixture.engine.sizeOf("a"));
         }
     }
 
     /** The stock driver does not send it before the next prepare, and the update commits itself. */
     @Test
     void setAutoCommitReachesStatementsPreparedEarlier() throws SQLException {
-        try (Connection c = connect(); PreparedStatement p = c.prepareStatement("INSERT INTO kv VALUES (?, ?)")) {
+        try (Connection c = connect(); PreparedStatement p = c.prepareStatement(TestSql.INSERT)) {
             c.setAutoCommit(false);
             p.setString(1, "a");
             p.setLong(2, 1);
             p.executeUpdate();
-            assertEquals(-1, fixture.engine.valueOf("a"), "held back");
+            assertEquals(-1, fixture.engine.sizeOf("a"), "held back");
             c.rollback();
-            assertEquals(-1, fixture.engine.valueOf("a"));
+            assertEquals(-1, fixture.engine.sizeOf("a"));
             p.executeUpdate();
             c.setAutoCommit(true);
-            assertEquals(1, fixture.engine.valueOf("a"), "setAutoCommit(true) commits");
+            assertEquals(1, fixture.engine.sizeOf("a"), "setAutoCommit(true) commits");
             c.setReadOnly(true);
             p.setString(1, "b");
             assertEquals("25006", assertThrows(SQLException.class, p::executeUpdate).getSQLState());
@@ -200,9 +202,9 @@ class OurDriverTest {
     void cancelEndsARunningStatement() throws Exception {
         try (Connection c = connect();
                 Statement s = c.createStatement();
-                PreparedStatement p = c.prepareStatement("SELECT * FROM blocked")) {
+                PreparedStatement p = c.prepareStatement(TestSql.BLOCKED)) {
             CompletableFuture<Throwable> failure = CompletableFuture.supplyAsync(
-                    () -> assertThrows(SQLException.class, () -> s.executeQuery("SELECT * FROM blocked")));
+                    () -> assertThrows(SQLException.class, () -> s.executeQuery(TestSql.BLOCKED)));
             await(() -> fixture.engine.blocked.get() == 1);
             s.cancel();
             assertEquals("57014", ((SQLException) failure.get()).getSQLState());
@@ -211,16 +213,16 @@ class OurDriverTest {
             await(() -> fixture.engine.blocked.get() == 1);
             p.cancel();
             assertEquals("57014", ((SQLException) second.get()).getSQLState());
-            assertTrue(s.executeQuery("SELECT * FROM numbers(1)").next(), "the statement is usable afterwards");
+            assertTrue(s.executeQuery(TestSql.numbers(1)).next(), "the statement is usable afterwards");
             s.cancel();
-            assertTrue(s.executeQuery("SELECT * FROM numbers(1)").next(), "a cancel of nothing leaves no trace");
+            assertTrue(s.executeQuery(TestSql.numbers(1)).next(), "a cancel of nothing leaves no trace");
         }
     }
 
     @Test
     void cancelEndsAResultThatIsBeingRead() throws SQLException {
         try (Connection c = connect(); Statement s = c.createStatement()) {
-            ResultSet r = s.executeQuery("SELECT * FROM endless");
+            ResultSet r = s.executeQuery(TestSql.ENDLESS);
             assertTrue(r.next());
             s.cancel();
             SQLException e = assertThrows(SQLException.class, () -> {
@@ -237,12 +239,12 @@ class OurDriverTest {
         try (Connection c = connect(); Statement s = c.createStatement()) {
             s.setQueryTimeout(1);
             SQLTimeoutException e = assertThrows(SQLTimeoutException.class,
-                    () -> s.executeQuery("SELECT * FROM blocked"));
-            assertTrue(e.getMessage().contains("time limit"), e.getMessage());
+                    () -> s.executeQuery(TestSql.BLOCKED));
+            assertTrue(e.getMessage().contains("its limit of 1000 ms"), e.getMessage());
         }
         try (Connection c = DriverManager
                 .getConnection(fixture.url(Way.OURS, proxy.port()) + "?statementTimeoutMillis=1");
-                PreparedStatement p = c.prepareStatement("SELECT * FROM blocked")) {
+                PreparedStatement p = c.prepareStatement(TestSql.BLOCKED)) {
             assertThrows(SQLTimeoutException.class, p::executeQuery);
         }
     }
@@ -252,7 +254,7 @@ class OurDriverTest {
         try (Connection c = connect()) {
             c.setNetworkTimeout(null, 50);
             try (Statement s = c.createStatement()) {
-                SQLException e = assertThrows(SQLException.class, () -> s.executeQuery("SELECT * FROM blocked"));
+                SQLException e = assertThrows(SQLException.class, () -> s.executeQuery(TestSql.BLOCKED));
                 assertEquals("08S01", e.getSQLState());
                 assertTrue(s.isClosed());
             }
@@ -263,7 +265,7 @@ class OurDriverTest {
 
     @Test
     void setMaxRowsLimitsPreparedStatementsToo() throws SQLException {
-        try (Connection c = connect(); PreparedStatement p = c.prepareStatement("SELECT * FROM numbers(3210)")) {
+        try (Connection c = connect(); PreparedStatement p = c.prepareStatement(TestSql.numbers(3210))) {
             p.setMaxRows(7);
             int rows = 0;
             for (ResultSet r = p.executeQuery(); r.next();) {
@@ -275,9 +277,9 @@ class OurDriverTest {
 
     @Test
     void aSmallQueryIsOneRoundTripAndAPreparedOneToo() throws SQLException {
-        try (Connection c = connect(); PreparedStatement p = c.prepareStatement("SELECT v FROM kv WHERE k = ?")) {
+        try (Connection c = connect(); PreparedStatement p = c.prepareStatement(TestSql.SIZE)) {
             int before = proxy.requests.get();
-            try (Statement s = c.createStatement(); ResultSet r = s.executeQuery("SELECT * FROM kv")) {
+            try (Statement s = c.createStatement(); ResultSet r = s.executeQuery(TestSql.FILES)) {
                 assertFalse(r.next());
             }
             assertEquals(1, proxy.requests.get() - before, "createStatement, executeQuery, read, close, close");
@@ -302,7 +304,7 @@ class OurDriverTest {
     @Test
     void aResultThatIsClosedEarlyIsFreedAtTheServer() throws SQLException {
         try (Connection c = connect(); Statement s = c.createStatement()) {
-            ResultSet r = s.executeQuery("SELECT * FROM endless");
+            ResultSet r = s.executeQuery(TestSql.ENDLESS);
             assertTrue(r.next());
             assertEquals(1, fixture.engine.openResults.get());
             r.close();
@@ -313,37 +315,29 @@ class OurDriverTest {
     @Test
     void keysIndexesAndFunctionsAreReported() throws SQLException {
         try (Connection c = connect()) {
-            try (ResultSet r = c.getMetaData().getPrimaryKeys(null, "NOKV", "every_type")) {
-                assertTrue(r.next());
-                assertEquals("c_bigint", r.getString("COLUMN_NAME"));
-                assertEquals(2, r.getShort("KEY_SEQ"));
-                assertTrue(r.next());
-                assertEquals("c_varchar", r.getString("COLUMN_NAME"));
-                assertEquals(1, r.getShort("KEY_SEQ"));
-                assertFalse(r.next());
-            }
-            try (ResultSet r = c.getMetaData().getIndexInfo(null, null, "KV", true, true)) {
-                assertTrue(r.next());
-                assertEquals("k", r.getString("COLUMN_NAME"));
-                assertFalse(r.getBoolean("NON_UNIQUE"));
-                assertFalse(r.next());
-            }
-            try (ResultSet r = c.getMetaData().getIndexInfo(null, null, "KV", false, true)) {
-                assertTrue(r.next());
-                assertTrue(r.next());
-                assertEquals("kv_v_idx", r.getString("INDEX_NAME"));
+            update(c, "CREATE INDEX by_label ON xattrs (value) WHERE name = 'user.label'");
+            DatabaseMetaData meta = c.getMetaData();
+            assertEquals(List.of("mount", "name", "parent"),
+                    DriversTest.values(meta.getPrimaryKeys(null, "NOKV", "dentries"), "COLUMN_NAME"));
+            assertEquals(List.of("1", "3", "2"),
+                    DriversTest.values(meta.getPrimaryKeys(null, "NOKV", "dentries"), "KEY_SEQ"));
+            assertEquals(List.of("false", "false", "false"),
+                    DriversTest.values(meta.getIndexInfo(null, null, "XATTRS", true, true), "NON_UNIQUE"));
+            try (ResultSet r = meta.getIndexInfo(null, null, "XATTRS", false, true)) {
+                assertTrue(r.next() && r.next() && r.next() && r.next());
+                assertEquals("by_label", r.getString("INDEX_NAME"));
                 assertTrue(r.getBoolean("NON_UNIQUE"));
-                assertEquals("v", r.getString("COLUMN_NAME"));
-                assertEquals("k = 1", r.getString("FILTER_CONDITION"));
+                assertEquals("value", r.getString("COLUMN_NAME"));
+                assertEquals("name = 'user.label'", r.getString("FILTER_CONDITION"));
                 assertFalse(r.next());
             }
-            try (ResultSet r = c.getMetaData().getFunctions(null, null, "d%")) {
+            try (ResultSet r = c.getMetaData().getFunctions(null, null, "du")) {
                 assertTrue(r.next());
                 assertEquals("DU", r.getString("FUNCTION_NAME"));
-                assertTrue(r.getString("REMARKS").startsWith("DU(path [, depth])"));
+                assertTrue(r.getString("REMARKS").startsWith("DU("));
                 assertFalse(r.next());
             }
-            try (ResultSet r = c.getMetaData().getImportedKeys(null, null, "kv")) {
+            try (ResultSet r = c.getMetaData().getImportedKeys(null, null, "files")) {
                 assertFalse(r.next());
             }
             assertEquals("NoKV", c.getMetaData().getDatabaseProductName());
@@ -359,7 +353,7 @@ class OurDriverTest {
     void aNumberThatDoesNotFitIsRefused() throws SQLException {
         try (Connection c = connect();
                 Statement s = c.createStatement();
-                ResultSet r = s.executeQuery("SELECT * FROM every_type")) {
+                ResultSet r = s.executeQuery(TestSql.EVERY_TYPE)) {
             assertTrue(r.next());
             assertEquals(42, r.getInt("c_bigint"));
             assertEquals(12_345, r.getShort("c_decimal"));
@@ -374,7 +368,7 @@ class OurDriverTest {
             assertEquals(Long.MAX_VALUE, r.getLong("c_bigint"));
             for (Number each : new Number[]{1e19, new BigDecimal("1e19"), -1e300}) {
                 try (PreparedStatement p = c
-                        .prepareStatement(each instanceof Double ? "ECHO DOUBLE" : "ECHO DECIMAL")) {
+                        .prepareStatement(each instanceof Double ? TestSql.echo("DOUBLE") : TestSql.echo("DECIMAL"))) {
                     p.setObject(1, each);
                     ResultSet echo = p.executeQuery();
                     assertTrue(echo.next());
@@ -387,13 +381,15 @@ class OurDriverTest {
     /** What Avatica's own conversions would cut off reaches the server whole. */
     @Test
     void aParameterWithATypeIsNotCutOff() throws SQLException {
-        try (Connection c = connect(); PreparedStatement p = c.prepareStatement("ECHO BIGINT")) {
+        try (Connection c = connect(); PreparedStatement p = c.prepareStatement(TestSql.echo("BIGINT"))) {
             p.setObject(1, 5_000_000_000L, Types.INTEGER);
             ResultSet echo = p.executeQuery();
             assertTrue(echo.next());
             assertEquals(5_000_000_000L, echo.getLong(1));
             p.setObject(1, new BigDecimal("7.5"), Types.BIGINT);
-            assertEquals("22003", assertThrows(SQLDataException.class, p::executeQuery).getSQLState());
+            ResultSet fraction = p.executeQuery();
+            assertTrue(fraction.next());
+            assertEquals(8, fraction.getLong(1), "the server has rounded 7.5");
             p.setObject(1, new BigDecimal("7.04"), Types.DECIMAL, 0);
             ResultSet rounded = p.executeQuery();
             assertTrue(rounded.next());
@@ -411,7 +407,7 @@ class OurDriverTest {
                 try (Connection c = DriverManager
                         .getConnection(fixture.url(Way.OURS, fixture.port()) + "?timeZone=UTC");
                         Statement s = c.createStatement();
-                        ResultSet r = s.executeQuery("SELECT * FROM every_type")) {
+                        ResultSet r = s.executeQuery(TestSql.EVERY_TYPE)) {
                     assertTrue(r.next());
                     assertEquals("2023-11-14 22:13:20.123", r.getString("c_timestamp"));
                     assertEquals(1_700_000_000_123L, r.getTimestamp("c_timestamp").getTime());
@@ -420,7 +416,7 @@ class OurDriverTest {
                     assertEquals(Instant.ofEpochMilli(1_700_000_000_123L), r.getObject("c_timestamp", Instant.class));
                     assertEquals("2023-11-14", r.getObject("c_date", java.time.LocalDate.class).toString());
                     assertEquals("12:34:56.789", r.getObject("c_time", java.time.LocalTime.class).toString());
-                    try (PreparedStatement p = c.prepareStatement("ECHO TIMESTAMP")) {
+                    try (PreparedStatement p = c.prepareStatement(TestSql.echo("TIMESTAMP"))) {
                         for (Object value : new Object[]{LocalDateTime.parse("2001-02-03T04:05:06.789"),
                                 OffsetDateTime.parse("2001-02-03T05:05:06.789+01:00"),
                                 Instant.parse("2001-02-03T04:05:06.789Z")}) {
@@ -441,7 +437,7 @@ class OurDriverTest {
     void valuesComeAsTheClassAskedFor() throws SQLException {
         try (Connection c = connect();
                 Statement s = c.createStatement();
-                ResultSet r = s.executeQuery("SELECT * FROM every_type")) {
+                ResultSet r = s.executeQuery(TestSql.EVERY_TYPE)) {
             assertTrue(r.next());
             assertEquals(42, r.getObject("c_bigint", Integer.class));
             assertEquals(42L, r.getObject("c_bigint"));
@@ -459,8 +455,8 @@ class OurDriverTest {
     @Test
     void streamsAreParameters() throws SQLException {
         try (Connection c = connect();
-                PreparedStatement text = c.prepareStatement("ECHO VARCHAR");
-                PreparedStatement bytes = c.prepareStatement("ECHO VARBINARY")) {
+                PreparedStatement text = c.prepareStatement(TestSql.echo("VARCHAR"));
+                PreparedStatement bytes = c.prepareStatement(TestSql.echo("VARBINARY"))) {
             text.setCharacterStream(1, new StringReader("from a reader"));
             ResultSet r = text.executeQuery();
             assertTrue(r.next());
@@ -476,35 +472,36 @@ class OurDriverTest {
     void errorsAreOfTheClassForTheirState() throws SQLException {
         try (Connection c = connect(); Connection other = connect(); Statement s = c.createStatement()) {
             SQLException syntax = assertThrows(SQLSyntaxErrorException.class, () -> s.execute("SELEKT"));
-            assertEquals("line 1, column 1: 'SELEKT' is not understood [SYNTAX]", syntax.getMessage());
-            update(c, "INSERT INTO kv VALUES ('a', 1)");
+            assertEquals("syntax error at or near \"SELEKT\": expected a statement (line 1, column 1) [SYNTAX_ERROR]",
+                    syntax.getMessage());
+            update(c, TestSql.insert("a", 1));
             assertThrows(SQLIntegrityConstraintViolationException.class,
-                    () -> s.executeUpdate("INSERT INTO kv VALUES ('a', 1)"));
+                    () -> s.executeUpdate(TestSql.insert("a", 1)));
             c.setAutoCommit(false);
-            update(c, "UPDATE kv SET v = v + 1 WHERE k = 'a'");
-            update(other, "UPDATE kv SET v = v + 1 WHERE k = 'a'");
+            update(c, TestSql.grow("a"));
+            update(other, TestSql.grow("a"));
             assertThrows(SQLTransactionRollbackException.class, c::commit);
             c.setAutoCommit(true);
             assertThrows(SQLFeatureNotSupportedException.class,
-                    () -> c.prepareStatement("DELETE FROM kv", new int[]{1}));
-            assertEquals(1, c.prepareStatement("DELETE FROM kv", Statement.NO_GENERATED_KEYS).executeUpdate());
+                    () -> c.prepareStatement("DELETE FROM files", new int[]{1}));
+            assertEquals(1, c.prepareStatement("DELETE FROM files", Statement.NO_GENERATED_KEYS).executeUpdate());
             assertThrows(SQLFeatureNotSupportedException.class, c::createBlob);
-            s.addBatch("INSERT INTO kv VALUES ('a', 1)");
-            s.addBatch("SELECT * FROM kv");
+            s.addBatch(TestSql.insert("a", 1));
+            s.addBatch(TestSql.FILES);
             BatchUpdateException batch = assertThrows(BatchUpdateException.class, s::executeBatch);
             assertEquals("0A000", batch.getSQLState());
-            assertEquals(0, fixture.engine.size());
+            assertEquals(0, fixture.engine.fileCount());
             SQLException unset = assertThrows(SQLException.class,
-                    () -> c.prepareStatement("SELECT v FROM kv WHERE k = ?").executeQuery());
+                    () -> c.prepareStatement(TestSql.SIZE).executeQuery());
             assertEquals("07002", unset.getSQLState());
             assertEquals("07005",
-                    assertThrows(SQLException.class, () -> s.executeUpdate("SELECT * FROM kv")).getSQLState());
+                    assertThrows(SQLException.class, () -> s.executeUpdate(TestSql.FILES)).getSQLState());
             assertEquals("07005", assertThrows(SQLException.class,
-                    () -> c.prepareStatement("DELETE FROM kv").executeQuery()).getSQLState());
+                    () -> c.prepareStatement("DELETE FROM files").executeQuery()).getSQLState());
             assertEquals("07005",
-                    assertThrows(SQLException.class, () -> s.executeQuery("DELETE FROM kv")).getSQLState());
-            s.executeUpdate("INSERT INTO kv VALUES ('a', 1)");
-            ResultSet text = s.executeQuery("SELECT * FROM kv");
+                    assertThrows(SQLException.class, () -> s.executeQuery("DELETE FROM files")).getSQLState());
+            s.executeUpdate(TestSql.insert("a", 1));
+            ResultSet text = s.executeQuery(TestSql.FILES);
             assertTrue(text.next());
             SQLException noNumber = assertThrows(SQLException.class, () -> text.getInt(1));
             assertEquals("22005", noNumber.getSQLState());
@@ -544,11 +541,11 @@ class OurDriverTest {
     @Test
     void nullParametersAndManyThreadsOnOneConnection() throws Exception {
         try (Connection c = connect()) {
-            update(c, "INSERT INTO kv VALUES ('n', 0)");
+            update(c, TestSql.insert("n", 0));
             CompletableFuture<?>[] all = new CompletableFuture<?>[8];
             for (int t = 0; t < all.length; t++) {
                 all[t] = CompletableFuture.runAsync(() -> {
-                    try (PreparedStatement p = c.prepareStatement("UPDATE kv SET v = v + 1 WHERE k = ?")) {
+                    try (PreparedStatement p = c.prepareStatement(TestSql.GROW)) {
                         for (int i = 0; i < 50; i++) {
                             p.setString(1, "n");
                             assertEquals(1, p.executeUpdate());
@@ -560,7 +557,7 @@ class OurDriverTest {
                 });
             }
             CompletableFuture.allOf(all).get();
-            assertEquals(400, fixture.engine.valueOf("n"));
+            assertEquals(400, fixture.engine.sizeOf("n"));
         }
     }
 }

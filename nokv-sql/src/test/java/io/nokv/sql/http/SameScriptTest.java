@@ -3,7 +3,7 @@ package io.nokv.sql.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.sql.fake.FakeEmbedded;
+import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -13,15 +13,14 @@ import org.junit.jupiter.api.Test;
 
 /** One script, every way in, the same bytes. */
 class SameScriptTest {
-    private static final List<String> SCRIPT = List.of("INSERT INTO kv VALUES ('ä ✓', 1)", "SELECT * FROM kv",
-            "INSERT INTO kv VALUES ('b', -2)", "INSERT INTO kv VALUES ('b', 3)", "SELECT * FROM kv", "SELEKT",
-            "SELEKT", "SELECT * FROM every_type", "SELECT * FROM every_type", "SELECT * FROM numbers(1234)",
-            "SELECT * FROM numbers(1234)", "SELECT * FROM numbers(0)", "UPDATE kv SET v = v + 5000000000",
-            "UPDATE kv SET v = v + 1 WHERE k = 'b'", "BEGIN", "DELETE FROM kv", "ROLLBACK", "SELECT * FROM kv");
+    private static final List<String> SCRIPT = List.of(TestSql.insert("ä ✓", 1), TestSql.FILES,
+            TestSql.insert("b", 2), TestSql.insert("b", 3), TestSql.FILES, "SELEKT",
+            "SELEKT", TestSql.EVERY_TYPE, TestSql.EVERY_TYPE, TestSql.numbers(1234),
+            TestSql.numbers(1234), TestSql.numbers(0), "UPDATE files SET size = size + 5000000000",
+            TestSql.grow("b"), "BEGIN", "DELETE FROM files", "ROLLBACK", TestSql.FILES);
 
     @Test
     void embeddedOursAndStockPrintTheSame() throws SQLException {
-        FakeEmbedded.reset("script");
         String embedded;
         try (Connection c = DriverManager.getConnection("jdbc:nokv:mem:script;mount=main")) {
             embedded = ScriptOutput.run(c, SCRIPT);

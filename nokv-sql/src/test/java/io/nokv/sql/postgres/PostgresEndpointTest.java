@@ -7,8 +7,9 @@ import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.sql.engine.ProbedEngine;
+import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.expr.ValueText;
-import io.nokv.sql.fake.FakeEngine;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.testing.Await;
@@ -23,12 +24,12 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The protocol message by message, over an engine that knows a few statements. */
+/** The protocol message by message, over an engine in memory. */
 class PostgresEndpointTest {
     private static final int MOST_SESSIONS = 5;
     private static final int MESSAGE_BYTES = 64 << 10;
 
-    private final FakeEngine engine = new FakeEngine();
+    private final ProbedEngine engine = new ProbedEngine();
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
     private final ClientLimits limits = new ClientLimits(new SharedLimit(MOST_SESSIONS),
             new MemoryPool("requests", 1 << 20));
@@ -44,6 +45,7 @@ class PostgresEndpointTest {
         assertEquals(0, limits.sessions().taken(), "sessions counted");
         assertEquals(0, limits.requestBytes().usedBytes(), "bytes counted");
         scheduler.close();
+        engine.close();
     }
 
     private int port() {
@@ -62,16 +64,16 @@ class PostgresEndpointTest {
     void statementsOfOneQueryAreOneTransaction() throws IOException {
         try (WireClient c = connect()) {
             assertEquals(List.of("C INSERT 0 1", "E 23505 key 'a' exists", "Z I"), trimmed(c.send('Q',
-                    "INSERT INTO kv VALUES ('a', 1); INSERT INTO kv VALUES ('a', 2); DELETE FROM kv").untilReady()));
-            assertEquals(-1, engine.valueOf("a"));
+                    TestSql.insert("a", 1) + "; " + TestSql.insert("a", 2) + "; DELETE FROM files").untilReady()));
+            assertEquals(-1, engine.sizeOf("a"));
             assertEquals(List.of("C INSERT 0 1", "T", "D a 1", "C SELECT 1", "Z I"),
-                    c.send('Q', "INSERT INTO kv VALUES ('a', 1); SELECT * FROM kv").untilReady());
-            assertEquals(1, engine.valueOf("a"));
+                    c.send('Q', TestSql.insert("a", 1) + "; " + TestSql.FILES).untilReady());
+            assertEquals(1, engine.sizeOf("a"));
             assertEquals(List.of("I", "Z I"), c.send('Q', " ; -- nothing").untilReady());
         }
     }
 
-    /** The fake's own words do not matter. */
+    /** Replaces the message of a duplicate, which is not under test. */
     private static List<String> trimmed(List<String> messages) {
         return messages.stream().map(m -> m.startsWith("E 23505") ? "E 23505 key 'a' exists" : m).toList();
     }
@@ -85,7 +87,7 @@ class PostgresEndpointTest {
             List<String> messages = c.untilReady();
             assertEquals(2, messages.size(), messages.toString());
             assertTrue(messages.getFirst().startsWith("E 42601"), messages.toString());
-            c.send('P', "s", "SELECT * FROM kv", 0).send('P', "s", "SELECT * FROM kv", 0).send('S');
+            c.send('P', "s", TestSql.FILES, 0).send('P', "s", TestSql.FILES, 0).send('S');
             assertEquals(List.of("1", "E 42P05 prepared statement \"s\" already exists", "Z I"), c.untilReady());
         }
     }
@@ -102,8 +104,8 @@ class PostgresEndpointTest {
     @Test
     void theEventLoopAnswersPointQueriesThatNeedNoWait() throws IOException {
         try (WireClient c = connect()) {
-            c.send('Q', "INSERT INTO kv VALUES ('warm', 1); INSERT INTO kv VALUES ('cold', 2)").untilReady();
-            c.send('P', "get", "SELECT v FROM kv WHERE k = ?", 0).send('S').untilReady();
+            c.send('Q', TestSql.insert("warm", 1) + "; " + TestSql.insert("cold", 2)).untilReady();
+            c.send('P', "get", TestSql.SIZE, 0).send('S').untilReady();
             await(() -> endpoint.inFlight() == 0);
             c.raw(get("warm"));
             assertEquals(List.of("2", "D 1", "C SELECT 1", "Z I"), c.untilReady());
@@ -122,8 +124,8 @@ class PostgresEndpointTest {
     @Test
     void pipelinedAnswersKeepTheirOrder() throws IOException {
         try (WireClient c = connect()) {
-            c.send('Q', "INSERT INTO kv VALUES ('warm', 1); INSERT INTO kv VALUES ('cold', 2)").untilReady();
-            c.send('P', "get", "SELECT v FROM kv WHERE k = ?", 0).send('S').untilReady();
+            c.send('Q', TestSql.insert("warm", 1) + "; " + TestSql.insert("cold", 2)).untilReady();
+            c.send('P', "get", TestSql.SIZE, 0).send('S').untilReady();
             for (int round = 0; round < 1_000; round++) {
                 int warm = 1 + round % 8;
                 c.raw(get("cold"));
@@ -141,7 +143,7 @@ class PostgresEndpointTest {
     void aPortalGivesItsRowsInPortions() throws IOException {
         try (WireClient c = connect()) {
             c.send('Q', "BEGIN").untilReady();
-            c.send('P', "", "SELECT * FROM fails(3)", 0).send('B', "p", "", 0, 0, 0).send('E', "p", 2L)
+            c.send('P', "", TestSql.failsAfter(3), 0).send('B', "p", "", 0, 0, 0).send('E', "p", 2L)
                     .send('E', "p", 1L).send('S');
             assertEquals(List.of("1", "2", "D 0", "D 1", "s", "D 2", "s", "Z T"), c.untilReady());
             c.send('C', 'P', "p").send('E', "p", 1L).send('S');
@@ -149,7 +151,7 @@ class PostgresEndpointTest {
             assertEquals(
                     List.of("E 25P02 current transaction is aborted, commands ignored until end of transaction block",
                             "Z E"),
-                    c.send('Q', "SELECT * FROM kv").untilReady());
+                    c.send('Q', TestSql.FILES).untilReady());
             assertEquals(List.of("C ROLLBACK", "Z I"), c.send('Q', "COMMIT").untilReady());
         }
     }
@@ -157,12 +159,12 @@ class PostgresEndpointTest {
     @Test
     void aStatementEndsWhenItIsCancelledOrItsClientGoes() throws IOException {
         try (WireClient c = connect()) {
-            c.send('Q', "SELECT * FROM blocked");
+            c.send('Q', TestSql.BLOCKED);
             await(() -> engine.blocked.get() == 1);
             c.cancel();
             List<String> messages = c.untilReady();
             assertTrue(messages.get(1).startsWith("E 57014"), messages.toString());
-            c.send('Q', "SELECT * FROM blocked");
+            c.send('Q', TestSql.BLOCKED);
             await(() -> engine.blocked.get() == 1);
         }
         await(() -> engine.openSessions.get() == 0);
@@ -177,20 +179,20 @@ class PostgresEndpointTest {
                 planning.set(true);
                 await(requested::get);
             };
-            c.send('Q', "SELECT * FROM blocked");
+            c.send('Q', TestSql.BLOCKED);
             await(planning::get);
             c.cancel();
             requested.set(true);
             assertTrue(c.untilReady().get(1).startsWith("E 57014"));
             c.cancel();
-            assertTrue(c.send('Q', "SELECT * FROM numbers(1000)").untilReady().contains("C SELECT 1000"));
+            assertTrue(c.send('Q', TestSql.numbers(1000)).untilReady().contains("C SELECT 1000"));
         }
     }
 
     @Test
     void aClientThatDoesNotReadGetsNoMoreThanBuffersHold() throws IOException {
         try (WireClient c = connect()) {
-            c.send('Q', "SELECT * FROM wide(100000)");
+            c.send('Q', TestSql.wide(100000));
             await(() -> engine.rowsRead.get() > 0);
             await(() -> endpoint.inFlight() == 1);
             c.next();
@@ -267,13 +269,13 @@ class PostgresEndpointTest {
         }
         await(() -> engine.openSessions.get() == 0);
         try (WireClient c = connect()) {
-            assertEquals(List.of("T", "C SELECT 0", "Z I"), c.send('Q', "SELECT * FROM kv").untilReady(),
+            assertEquals(List.of("T", "C SELECT 0", "Z I"), c.send('Q', TestSql.FILES).untilReady(),
                     "replay: ./nokv test PostgresEndpointTest --seed " + seed);
         }
     }
 
     private static byte[] almostRight(Random random) {
-        String[] messages = {"QSELECT * FROM numbers(3)\0", "P\0SELECT v FROM kv WHERE k = ?\0\0\0",
+        String[] messages = {"QSELECT * FROM generate_series(1, 3)\0", "P\0" + TestSql.SIZE + "\0\0\0",
                 "B\0\0\0\0\0\1\0\0\0\1a\0\0", "DS\0", "E\0\0\0\0\0", "S", "H", "CP\0", "QBEGIN\0", "p\0\0\0\0",
                 "QSET timezone = 'UTC'\0", "d12", "Q;;\0"};
         byte[] body = messages[random.nextInt(messages.length)].getBytes(StandardCharsets.ISO_8859_1);

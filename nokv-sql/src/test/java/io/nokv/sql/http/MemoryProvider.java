@@ -1,6 +1,5 @@
-package io.nokv.sql.fake;
+package io.nokv.sql.http;
 
-import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.jdbc.CallOptions;
 import io.nokv.jdbc.DatabaseLink;
@@ -8,32 +7,24 @@ import io.nokv.jdbc.EmbeddedProvider;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.RequestContext;
-import java.sql.SQLException;
+import io.nokv.sql.engine.ProbedEngine;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.calcite.avatica.remote.LocalService;
 import org.apache.calcite.avatica.remote.Service;
 
-/** The fake as {@code jdbc:nokv:mem:}: the driver straight on the Meta, without codec or socket. */
-public final class FakeEmbedded implements EmbeddedProvider {
-    private static final ThreadScheduler SCHEDULER = new ThreadScheduler(1);
-    private static final ConcurrentHashMap<String, FakeEngine> ENGINES = new ConcurrentHashMap<>();
-
-    /** Forgets the content of a database. */
-    public static void reset(String name) {
-        ENGINES.remove(name);
-    }
-
+/** A new database for each {@code jdbc:nokv:mem:} connection. The driver calls the Meta directly. The product's provider is in a later module. */
+public final class MemoryProvider implements EmbeddedProvider {
     @Override
     public boolean accepts(String kind) {
         return kind.equals("mem");
     }
 
     @Override
-    public DatabaseLink open(String kind, String target, Map<String, String> properties) throws SQLException {
-        NokvMeta meta = new NokvMeta(ENGINES.computeIfAbsent(target, _ -> new FakeEngine()),
-                MetaOptions.defaults().withIdleNanos(0), new SystemClock(), SCHEDULER);
+    public DatabaseLink open(String kind, String target, Map<String, String> properties) {
+        ProbedEngine engine = new ProbedEngine();
+        ThreadScheduler scheduler = new ThreadScheduler(1);
+        NokvMeta meta = new NokvMeta(engine, MetaOptions.defaults().withIdleNanos(0), engine.clock(), scheduler);
         Service service = new LocalService(meta);
         return new DatabaseLink() {
             @Override
@@ -50,6 +41,8 @@ public final class FakeEmbedded implements EmbeddedProvider {
             @Override
             public void close() {
                 meta.close();
+                scheduler.close();
+                engine.close();
             }
         };
     }
