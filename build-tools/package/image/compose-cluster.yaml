@@ -8,6 +8,7 @@ x-node: &node
   pull_policy: never
   restart: unless-stopped
   stop_grace_period: 60s
+  environment: { NOKV_POSTGRES_DIALECT: postgresql, NOKV_JDBC_READ_COMMITTED: "true" }
 # The other nodes do not wait until node1 is healthy: after a restart it needs one of them for a majority.
 services:
   node1:

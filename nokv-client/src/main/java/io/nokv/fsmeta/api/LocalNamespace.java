@@ -37,6 +37,10 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "compareAndSetQuota");
     }
 
+    default LockManager rowLocks() {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support advisory locks");
+    }
+
     /** Versions below this are refused. */
     long safePoint();
 

@@ -66,6 +66,12 @@ public interface NamespaceTxn extends NamespaceView {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot rewrite inodes");
     }
 
+    /**
+     * Names the session of the transaction, so that deadlocks between its row locks and {@link AdvisoryLocks} are detected. It has no effect after the
+     * first lock request.
+     */
+    default void lockAs(long session) {}
+
     /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
     default boolean holdsRowLocks() {
         return false;

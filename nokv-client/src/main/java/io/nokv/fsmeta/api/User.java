@@ -18,10 +18,18 @@ import java.util.stream.Collectors;
  * @param memberOf the roles that were granted to him, in name order
  * @param inherited what he has through roles, those of roles among them: their own grants by their names
  * @param identity whose modes and ACLs count for him beside his grants; null: none do. Members do not inherit it
+ * @param settings the values with which the user's SQL sessions start. Members do not inherit them
  */
 public record User(String name, boolean login, boolean administrator, ScramVerifier verifier, long createdAtMillis,
-        List<Grant> grants, List<String> memberOf, Map<String, List<Grant>> inherited, Identity identity) {
+        List<Grant> grants, List<String> memberOf, Map<String, List<Grant>> inherited, Identity identity,
+        Map<String, String> settings) {
+    public User(String name, boolean login, boolean administrator, ScramVerifier verifier, long createdAtMillis,
+            List<Grant> grants, List<String> memberOf, Map<String, List<Grant>> inherited, Identity identity) {
+        this(name, login, administrator, verifier, createdAtMillis, grants, memberOf, inherited, identity, Map.of());
+    }
+
     public User {
+        settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         grants = List.copyOf(grants);
         memberOf = List.copyOf(memberOf);
         inherited = Collections.unmodifiableMap(new TreeMap<>(inherited));

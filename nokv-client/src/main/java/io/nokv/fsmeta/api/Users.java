@@ -71,4 +71,14 @@ public interface Users {
 
     /** From now on modes and ACLs count for the user as for {@code identity}, unless he is an administrator; null ends that. NOT_FOUND. */
     User setIdentity(String name, Identity identity);
+
+    /**
+     * Sets the value with which the user's SQL sessions start. The caller validates it. Fails with NOT_FOUND for an unknown user.
+     *
+     * @param setting null, with a null value, for all settings
+     * @param value null to remove the setting
+     */
+    default User setSetting(String name, String setting, String value) {
+        throw NamespaceException.notImplemented(this, "setSetting");
+    }
 }

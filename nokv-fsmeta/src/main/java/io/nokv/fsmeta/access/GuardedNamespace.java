@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.LockManager;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
@@ -141,6 +142,14 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public Contents contents() {
         return new GuardedContents(this, all, rights);
+    }
+
+    @Override
+    public LockManager rowLocks() {
+        return (mount, session) -> {
+            rights.requireRead(mount);
+            return all.rowLocks().advisoryLocks(mount, session);
+        };
     }
 
     @Override

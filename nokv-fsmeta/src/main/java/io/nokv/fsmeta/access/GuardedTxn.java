@@ -153,6 +153,11 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
+    public void lockAs(long session) {
+        all.lockAs(session);
+    }
+
+    @Override
     public boolean holdsRowLocks() {
         return all.holdsRowLocks();
     }

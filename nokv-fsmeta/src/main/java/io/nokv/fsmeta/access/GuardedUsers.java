@@ -67,4 +67,9 @@ record GuardedUsers(Users users, Rights rights) implements Users {
     public User setIdentity(String name, Identity identity) {
         return administer().setIdentity(name, identity);
     }
+
+    @Override
+    public User setSetting(String name, String setting, String value) {
+        return (rights.is(name) ? users : administer()).setSetting(name, setting, value);
+    }
 }

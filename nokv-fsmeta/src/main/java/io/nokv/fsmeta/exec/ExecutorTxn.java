@@ -58,6 +58,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private boolean prepared;
     /** Null until the first lock request. */
     private TransactionLocks locks;
+    /** 0 unless the caller has named its session. */
+    private long session;
     private long commitVersion;
     private boolean outcomeUnknown;
     private boolean readsUnsynced;
@@ -244,7 +246,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
         return call(() -> {
             if (locks == null) {
-                locks = rowLocks.begin(txn);
+                locks = rowLocks.begin(txn, session);
             }
             reserve(0, Math.min(request.wanted(), request.inodes().size()));
             return locks.acquire(sources.mounts().number(txn, request.mount()), request);
@@ -284,6 +286,11 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             }
             return null;
         });
+    }
+
+    @Override
+    public void lockAs(long ofSession) {
+        session = ofSession;
     }
 
     @Override

@@ -423,6 +423,7 @@ public final class NamespaceExecutor implements LocalNamespace {
                 version == 0 ? parts.runner.begin() : parts.runner.begin(version)).beforeWrite(startup::finish));
     }
 
+    @Override
     public RowLocks rowLocks() {
         return parts.rowLocks;
     }

@@ -109,7 +109,7 @@ final class NamespaceParts {
         AncestorCache ancestors = new AncestorCache(runner);
         TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());
-        rowLocks = new RowLocks(runner, ports, attempts);
+        rowLocks = new RowLocks(runner, ports, attempts, mounts);
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
         changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, mounts, numbers, usageCommits,

@@ -66,4 +66,9 @@ record AwaitedUsers(Supplier<Users> users, BooleanSupplier isOpen) implements Us
     public User setIdentity(String name, Identity identity) {
         return users.get().setIdentity(name, identity);
     }
+
+    @Override
+    public User setSetting(String name, String setting, String value) {
+        return users.get().setSetting(name, setting, value);
+    }
 }

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.LockManager;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
@@ -143,6 +144,11 @@ public final class ForwardingNamespace implements LocalNamespace {
     @Override
     public Contents contents() {
         return executor.get().contents();
+    }
+
+    @Override
+    public LockManager rowLocks() {
+        return executor.get().rowLocks();
     }
 
     @Override

@@ -6,8 +6,11 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -17,9 +20,10 @@ import java.util.TreeSet;
  * @param verifier of the password, as text; empty for none
  * @param memberOf names of roles, in order
  * @param identity null for none; programs that do not know it refuse the row, for they would show the user too much
+ * @param settings stored among the roles as {@code name=value}. No role has such a name, so earlier releases ignore and preserve these entries
  */
 public record UserRecord(boolean login, boolean administrator, String verifier, long createdAtMillis,
-        List<Granted> grants, List<String> memberOf, Identity identity) {
+        List<Granted> grants, List<String> memberOf, Identity identity, Map<String, String> settings) {
     private static final int OF_ROLES = 2;
     private static final int WITH_IDENTITY = ValueHeader.FIRST_INCOMPATIBLE;
     private static final int MAX_GRANTS = 1 << 20;
@@ -27,8 +31,15 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
     /** @param directory whose subtree is meant; the root for the whole mount */
     public record Granted(long mount, long directory, Privilege privilege) {}
 
+    public UserRecord(boolean login, boolean administrator, String verifier, long createdAtMillis, List<Granted> grants,
+            List<String> memberOf, Identity identity) {
+        this(login, administrator, verifier, createdAtMillis, grants, memberOf, identity, Map.of());
+    }
+
     public byte[] encode() {
-        boolean ofRoles = !login || !memberOf.isEmpty() || identity != null;
+        List<String> entries = new ArrayList<>(memberOf);
+        new TreeMap<>(settings).forEach((name, value) -> entries.add(name + "=" + value));
+        boolean ofRoles = !login || !entries.isEmpty() || identity != null;
         ByteWriter out = ValueHeader
                 .write(RowKind.USER, identity != null ? WITH_IDENTITY : ofRoles ? OF_ROLES : ValueHeader.VERSION)
                 .u8(administrator ? 1 : 0).varint(createdAtMillis)
@@ -37,8 +48,8 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
             out.varint(grant.mount).varint(grant.directory).u8(grant.privilege == Privilege.READ ? 0 : 1);
         }
         if (ofRoles) {
-            out.u8(login ? 1 : 0).varint(memberOf.size());
-            memberOf.forEach(role -> out.bytes(role.getBytes(StandardCharsets.UTF_8)));
+            out.u8(login ? 1 : 0).varint(entries.size());
+            entries.forEach(entry -> out.bytes(entry.getBytes(StandardCharsets.UTF_8)));
         }
         if (identity != null) {
             out.varint(Integer.toUnsignedLong(identity.uid())).varint(Integer.toUnsignedLong(identity.gid()))
@@ -61,16 +72,22 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
         }
         boolean login = true;
         List<String> memberOf = new ArrayList<>();
+        Map<String, String> settings = new HashMap<>();
         if (version >= OF_ROLES) {
             login = in.u8() == 1;
             for (int i = in.varint(MAX_GRANTS); i > 0; i--) {
-                memberOf.add(new String(in.bytes(), StandardCharsets.UTF_8));
+                String[] entry = new String(in.bytes(), StandardCharsets.UTF_8).split("=", 2);
+                if (entry.length == 1) {
+                    memberOf.add(entry[0]);
+                } else {
+                    settings.put(entry[0], entry[1]);
+                }
             }
         }
         Identity identity = version >= WITH_IDENTITY ? identity(in) : null;
         ValueHeader.end(in, version, identity == null ? OF_ROLES : WITH_IDENTITY);
         return new UserRecord(login, administrator, verifier, created, List.copyOf(grants), List.copyOf(memberOf),
-                identity);
+                identity, Map.copyOf(settings));
     }
 
     private static Identity identity(ByteReader in) {

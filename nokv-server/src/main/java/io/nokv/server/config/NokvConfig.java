@@ -6,7 +6,10 @@ import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointOptions;
+import io.nokv.sql.setting.SettingRegistry;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Everything that can be configured. A field that is absent from the file has the default of the layer it configures;
@@ -54,7 +57,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         engine = engine == null ? new EngineSection(null, null, null) : engine;
         listen = text("listen", listen, GrpcServerOptions.defaults().host());
         jdbc = jdbc == null ? new JdbcSection(null, null, null, null, null, null) : jdbc;
-        postgres = postgres == null ? new PostgresSection(null, null) : postgres;
+        postgres = postgres == null ? new PostgresSection(null, null, null) : postgres;
         grpc = grpc == null ? new GrpcSection(null, null, null, null) : grpc;
         http = http == null ? new HttpSection(null, null) : http;
         cluster = cluster == null ? new ClusterSection(null, null) : cluster;
@@ -104,7 +107,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     /** The same with another port for clients of PostgreSQL. ConfigException. */
     public NokvConfig withPostgresPort(int port) {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
-                new PostgresSection(port, postgres.replicaPort()), grpc, http, cluster, tls, adminPasswordFile,
+                new PostgresSection(port, postgres.replicaPort(), postgres.dialect()), grpc, http, cluster, tls,
+                adminPasswordFile,
                 insecure, log, users);
     }
 
@@ -180,10 +184,11 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
      * @param dialect of sessions that do not choose one, in both SQL protocols
      * @param tempFileBytes the disk space of all temporary tables and spilled rows, in both SQL protocols
+     * @param readCommitted the default of the setting {@code nokv.read_committed}, in both SQL protocols
      */
     public record JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
             Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
-            Long tempFileBytes) {
+            Long tempFileBytes, Boolean readCommitted) {
         private static final EndpointOptions LAYER = EndpointOptions.defaults();
         static final Bounds PORT = Bounds.port("jdbc.port", LAYER.address().getPort());
         static final Bounds MAX_REQUEST_BYTES = new Bounds("jdbc.maxRequestBytes", LAYER.maxRequestBytes(), 64 << 10,
@@ -205,11 +210,28 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             idleTimeoutMillis = IDLE_TIMEOUT_MILLIS.of(idleTimeoutMillis);
             replicaPort = REPLICA_PORT.of(replicaPort);
             tempFileBytes = TEMP_FILE_BYTES.of(tempFileBytes);
-            dialect = dialect == null ? "nokv" : dialect;
+            dialect = dialect == null ? "nokv" : checkedDialect("jdbc.dialect", dialect);
+            readCommitted = Boolean.TRUE.equals(readCommitted);
+        }
+
+        static String checkedDialect(String field, String dialect) {
             if (!dialect.equals("nokv") && !dialect.equals("postgresql")) {
-                throw ConfigException.ofField("jdbc.dialect",
+                throw ConfigException.ofField(field,
                         "must be \"nokv\" or \"postgresql\", not \"" + dialect + "\"");
             }
+            return dialect;
+        }
+
+        public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
+                Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
+                Long tempFileBytes) {
+            this(port, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis, replicaPort, dialect,
+                    tempFileBytes, null);
+        }
+
+        /** Returns the settings with which the sessions of the JDBC port and the console start. */
+        public Map<String, String> sessionDefaults() {
+            return Map.of(Dialect.SETTING, dialect, SettingRegistry.READ_COMMITTED, readCommitted.toString());
         }
 
         public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
@@ -220,7 +242,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
 
         JdbcSection withPort(int other) {
             return new JdbcSection(other, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis,
-                    replicaPort, dialect, tempFileBytes);
+                    replicaPort, dialect, tempFileBytes, readCommitted);
         }
     }
 

@@ -1,19 +1,32 @@
 package io.nokv.server.config;
 
 import io.nokv.sql.postgres.PostgresOptions;
+import io.nokv.sql.type.Dialect;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The SQL server for clients of PostgreSQL. Its limits are those of {@code jdbc}.
  *
  * @param port 0 lets the system choose; null for the usual one, or any free one when that is taken
  * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
+ * @param dialect of sessions that do not choose one; null for that of {@code jdbc}
  */
-public record PostgresSection(Integer port, Integer replicaPort) {
+public record PostgresSection(Integer port, Integer replicaPort, String dialect) {
     static final Bounds PORT = Bounds.port("postgres.port", PostgresOptions.DEFAULT_PORT);
     static final Bounds REPLICA_PORT = Bounds.port("postgres.replicaPort", 0);
 
     public PostgresSection {
         port = port == null ? null : PORT.of(port);
         replicaPort = REPLICA_PORT.of(replicaPort);
+        dialect = dialect == null ? null : NokvConfig.JdbcSection.checkedDialect("postgres.dialect", dialect);
+    }
+
+    /** Returns the settings with which the port's sessions start. It omits the dialect {@code nokv}, so that LIKE keeps this port's escapes. */
+    public Map<String, String> sessionDefaults(NokvConfig.JdbcSection jdbc) {
+        Map<String, String> values = new HashMap<>(jdbc.sessionDefaults());
+        String chosen = dialect == null ? jdbc.dialect() : dialect;
+        values.compute(Dialect.SETTING, (_, _) -> chosen.equals("nokv") ? null : chosen);
+        return values;
     }
 }

@@ -7,7 +7,6 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.type.Dialect;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ final class SqlRuns {
         inFlight.readLock().lock();
         try (SqlSession session = engine.open(
                 new SqlEngine.SessionOptions(mount, Principals.name(key.principal()), key.principal(),
-                        ZoneOffset.UTC).withDefaults(Map.of(Dialect.SETTING, config.jdbc().dialect())))) {
+                        ZoneOffset.UTC).withDefaults(config.jdbc().sessionDefaults()))) {
             if (mode != Mode.WRITE) {
                 session.setReadOnly(true);
             }

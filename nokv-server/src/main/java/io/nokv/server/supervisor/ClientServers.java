@@ -29,11 +29,9 @@ import io.nokv.sql.http.AvaticaEndpoint;
 import io.nokv.sql.http.EndpointOptions;
 import io.nokv.sql.postgres.PostgresEndpoint;
 import io.nokv.sql.postgres.PostgresOptions;
-import io.nokv.sql.type.Dialect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -119,7 +117,7 @@ public final class ClientServers {
                 .withBodyBytes(Math.max(heap / 8, 2L * config.jdbc().maxRequestBytes()))
                 .withTls(tls == null ? null : tls.jdbc());
         MetaOptions metaDefaults = MetaOptions.defaults().withDefaultMount(config.mount())
-                .withDialect(Dialect.parse(config.jdbc().dialect()))
+                .withSettings(config.jdbc().sessionDefaults())
                 .withIdleNanos(config.jdbc().idleTimeoutMillis() * 1_000_000L)
                 .withStatementTimeoutMillis(config.jdbc().statementTimeoutMillis()).withKeptFrameBytes(heap / 16)
                 .withBegunTransactions(BegunTransactions.in(database.ports().vfs()));
@@ -133,9 +131,7 @@ public final class ClientServers {
                 .withLimits(config.jdbc().maxRequestBytes(), config.jdbc().statementTimeoutMillis())
                 .withIdleSeconds(config.jdbc().idleTimeoutMillis() / 1_000)
                 .withTls(jdbcOptions.tls())
-                .withSettings(metaOptions.dialect() == Dialect.NOKV
-                        ? Map.of()
-                        : Map.of(Dialect.SETTING, metaOptions.dialect().label()));
+                .withSettings(config.postgres().sessionDefaults(config.jdbc()));
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
                         logins, jdbc.limits(), database.ports().scheduler(), database.ports().clock()));

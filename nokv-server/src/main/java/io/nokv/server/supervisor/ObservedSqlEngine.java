@@ -11,6 +11,7 @@ import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -21,6 +22,7 @@ import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.session.Session;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The same engine, which keeps users within their quotas and tells an observer of statements that end. Thread-safe. */
@@ -246,6 +248,16 @@ final class ObservedSqlEngine implements SqlEngine {
         @Override
         public void rollbackTo(int savepoint) {
             executor.rollbackTo(savepoint);
+        }
+
+        @Override
+        public SessionLocks advisoryLocks() {
+            return executor.advisoryLocks();
+        }
+
+        @Override
+        public Map<String, String> userSettings() {
+            return executor.userSettings();
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.nokv.sql.api;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The planner and executor of one session. It runs queries, changes and definitions, and holds their uncommitted writes. The session's state machine
@@ -68,6 +69,11 @@ public interface SqlExecutor extends AutoCloseable {
 
     /** Returns whether the open transaction holds locks of FOR UPDATE or FOR SHARE. */
     boolean holdsRowLocks();
+
+    SessionLocks advisoryLocks();
+
+    /** Returns the settings that ALTER USER has stored for the session's user. */
+    Map<String, String> userSettings();
 
     /** Returns whether the database is a replica that rejects all changes. */
     boolean isReplica();

@@ -112,7 +112,8 @@ final class ClientConnection {
     /** After each request, before its answer. Our own driver opens no connection again. */
     void noteTransaction() {
         boolean now = !options.instants()
-                && (begun && transactionLost || session.autoCommit() && session.inTransaction());
+                && (begun && transactionLost
+                        || session.autoCommit() && (session.inTransaction() || session.holdsLocks()));
         if (now && !begun) {
             try {
                 limits.begun().add(id);

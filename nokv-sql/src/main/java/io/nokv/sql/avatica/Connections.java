@@ -133,14 +133,14 @@ final class Connections {
     /** Closes every connection that nobody used for the time allowed. One in the middle of a request is not idle. */
     void closeIdle() {
         for (ClientConnection c : open.values()) {
-            closeIfIdle(c, options.idleNanos());
+            if (c.idleNanos() >= options.idleNanos() && c.turns.tryAcquire()) {
+                closeIfIdle(c, options.idleNanos());
+            }
         }
     }
 
+    /** The caller has acquired the connection's turn, which this releases. */
     private void closeIfIdle(ClientConnection c, long limitNanos) {
-        if (c.idleNanos() < limitNanos || !c.turns.tryAcquire()) {
-            return;
-        }
         try {
             if (c.idleNanos() >= limitNanos && open.remove(c.id, c)) {
                 bury(c);
@@ -158,7 +158,10 @@ final class Connections {
             c.idleTimer.cancel();
         }
         long nanos = c.closed() ? 0 : c.session.idleMillis() * 1_000_000L;
-        c.idleTimer = nanos == 0 ? null : scheduler.after(nanos, "jdbc-idle-timeout", () -> closeIfIdle(c, nanos));
+        c.idleTimer = nanos == 0 ? null : scheduler.after(nanos, "jdbc-idle-timeout", () -> {
+            c.turns.acquire();
+            closeIfIdle(c, nanos);
+        });
     }
 
     /**
@@ -181,7 +184,8 @@ final class Connections {
     }
 
     private void bury(ClientConnection c) {
-        Tombstone t = new Tombstone(c.idleNanos() / 1_000_000_000L, c.session.inTransaction());
+        Tombstone t = new Tombstone(c.idleNanos() / 1_000_000_000L,
+                c.session.inTransaction() || c.session.holdsLocks());
         synchronized (tombstones) {
             put(c.id, t);
         }

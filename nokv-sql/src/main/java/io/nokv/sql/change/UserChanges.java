@@ -12,12 +12,16 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.UserStatement;
+import io.nokv.sql.setting.Settings;
 import java.security.SecureRandom;
+import java.time.ZoneOffset;
 import java.util.List;
 
 /** Executes statements about users. Each takes effect at once. */
 public final class UserChanges {
+    private static final int MAX_SETTING_LENGTH = 1_024;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private UserChanges() {}
@@ -44,6 +48,7 @@ public final class UserChanges {
                 apply(s.rest(), namespace, mount);
                 users.setIdentity(s.user(), s.identity());
             }
+            case UserStatement.Configure s -> configure(users, s.user(), s.assignment());
             case UserStatement.Drop s -> s.users().stream().filter(name -> !s.ifExists() || users.find(name) != null)
                     .toList().forEach(name -> ofRoles(() -> users.drop(name)));
             case UserStatement.Grant s -> grant(users, places(s.places(), namespace, mount), s);
@@ -53,6 +58,25 @@ public final class UserChanges {
             case UserStatement.DropOwned s -> s.users().forEach(name -> require(users, name).grants()
                     .forEach(grant -> users.grant(name, grant.mount(), grant.directory(), null)));
         }
+    }
+
+    private static void configure(Users users, String user, SessionCommand.Assignment assignment) {
+        if (assignment == null) {
+            users.setSetting(user, null, null);
+            return;
+        }
+        String name = Settings.key(assignment.name());
+        if (Settings.isMode(name)) {
+            throw SqlState.NOT_SUPPORTED.failure("cannot set " + name + " for a user; set default_" + name);
+        }
+        String value = assignment.values().isEmpty()
+                ? null
+                : Settings.defaults(user, ZoneOffset.UTC).with(name, assignment.values()).get(name);
+        if (value != null && value.length() > MAX_SETTING_LENGTH) {
+            throw SqlState.LIMIT_EXCEEDED
+                    .failure("the value of " + name + " exceeds the limit of " + MAX_SETTING_LENGTH + " characters");
+        }
+        users.setSetting(user, name, value);
     }
 
     /** What the namespace refuses of roles has other codes in PostgreSQL than what it refuses of directories. */

@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.error.SqlState;
@@ -27,12 +28,11 @@ final class LockingAttempts {
 
     /** Returns the transaction of the block for a statement. One with a locking clause moves it to the latest version. */
     NamespaceTxn join(Run run) {
-        boolean isOlder = context.transaction.ifBegun() != null;
+        if (run.plan().locks() && context.state().isolation() == SessionState.Isolation.DEFAULT) {
+            context.transaction.advance();
+        }
         NamespaceTxn txn = context.transaction.join(run.plan().locks());
         context.active.detachResults();
-        if (isOlder && run.plan().locks() && !context.keepsSnapshot()) {
-            txn.restartAt(txn.mark());
-        }
         return txn;
     }
 
@@ -42,12 +42,16 @@ final class LockingAttempts {
      * @param mark the start of the statement in the transaction
      */
     SqlResult run(Run run, NamespaceTxn txn, int mark, Function<Run, SqlResult> attempt) {
+        context.advisoryLocks.restartStatement();
         if (!run.plan().locks()
                 && !run.plan().hasPart(part -> part.change() != null && WriteLocks.areNeeded(part.change()))) {
             return attempt.apply(run);
         }
-        boolean advances = !context.keepsSnapshot()
-                && (!txn.equals(context.transaction.ifBegun()) || context.transaction.mayAdvance());
+        txn.lockAs(context.lockId);
+        SessionTransaction transaction = context.transaction;
+        boolean inBlock = txn.equals(transaction.ifBegun());
+        boolean advances = context.isReadCommitted()
+                || (!context.keepsSnapshot() && (!inBlock || transaction.mayAdvance()));
         long start = clock.monotonicNanos();
         int rereads = 0;
         for (long spentMillis = 0;; spentMillis = (clock.monotonicNanos() - start) / 1_000_000L) {
@@ -55,9 +59,12 @@ final class LockingAttempts {
                 throw SqlState.CANCELLED
                         .failure("the statement took longer than its limit of " + run.timeoutMillis() + " ms");
             }
-            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS);
+            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS,
+                    context.isReadCommitted() ? transaction.exclusiveLocksLeft() : 0);
             try {
-                return attempt.apply(run.with(locks, spentMillis));
+                SqlResult result = attempt.apply(run.with(locks, spentMillis));
+                transaction.lockedExclusively(locks.lockedExclusively());
+                return result;
             } catch (SqlFailure e) {
                 if (locks.restart() == StatementLocks.Restart.NONE || !advances) {
                     throw e;
@@ -68,6 +75,10 @@ final class LockingAttempts {
                 txn.rollbackTo(mark);
             }
             txn.restartAt(mark);
+            context.advisoryLocks.restartStatement();
+            if (inBlock) {
+                transaction.restarted();
+            }
         }
     }
 }

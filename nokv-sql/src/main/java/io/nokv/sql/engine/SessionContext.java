@@ -29,6 +29,9 @@ final class SessionContext {
     final SnapshotPin pin = new SnapshotPin(this::state);
     final TempTables temporary;
     final SessionTransaction transaction;
+    final HeldAdvisoryLocks advisoryLocks;
+    /** The identity of the session in the lock table. */
+    final long lockId;
     private final SessionOptions options;
     private @Nullable SessionState state;
     /** Null unless the client uses PostgreSQL's protocol. */
@@ -43,6 +46,8 @@ final class SessionContext {
         this.administers = administers;
         this.temporary = new TempTables(engine, active::temporaryInUse);
         this.transaction = new SessionTransaction(namespace, temporary, active, pin, this::state);
+        this.advisoryLocks = new HeldAdvisoryLocks(this);
+        this.lockId = engine.ports().entropy().nextLong();
     }
 
     private void releaseTemporary() {
@@ -118,6 +123,22 @@ final class SessionContext {
         return state().isolation() == SessionState.Isolation.REPEATABLE_READ;
     }
 
+    /** Returns whether each statement of the open transaction reads the latest version. */
+    boolean isReadCommitted() {
+        return transaction.inBlock() && state().isolation() == SessionState.Isolation.READ_COMMITTED;
+    }
+
+    /**
+     * Prepares the session for a statement. The transaction moves to the latest version at READ COMMITTED. By default it also does after it has obtained
+     * an advisory lock, so that it sees the changes of the previous holder.
+     */
+    void beginStatement(boolean continuesBatch) {
+        boolean hasNewLock = advisoryLocks.beginStatement();
+        if ((isReadCommitted() && !continuesBatch) || (hasNewLock && !keepsSnapshot())) {
+            transaction.advance();
+        }
+    }
+
     long lockTimeoutMillis() {
         return state().lockTimeoutMillis();
     }
@@ -133,7 +154,8 @@ final class SessionContext {
                         : null;
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
-                state().values(), administers, state(), backend, CatalogNames.INSTANCE, temporary.workspace());
+                state().values(), administers, state(), advisoryLocks, backend, CatalogNames.INSTANCE,
+                temporary.workspace());
     }
 
     private int longScan() {

@@ -1,12 +1,16 @@
 package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
@@ -30,6 +34,7 @@ import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -47,6 +52,9 @@ final class SessionExecutor implements SqlExecutor {
     private final StoredViewDefinitions views;
     private final SessionPlans plans;
     private final TempCommands tempCommands;
+    private boolean inBatch;
+    /** Whether the next execution is a later row of a batch. All its rows start from one version. */
+    private boolean continuesBatch;
     private boolean closed;
 
     /**
@@ -104,6 +112,8 @@ final class SessionExecutor implements SqlExecutor {
             long timeoutMillis) {
         requireOpen();
         try {
+            context.beginStatement(continuesBatch);
+            continuesBatch = inBatch;
             return switch (statement) {
                 case DirectChange change -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
                         () -> changes.changeDirectly(change, statementId, timeoutMillis));
@@ -116,6 +126,17 @@ final class SessionExecutor implements SqlExecutor {
             };
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             throw SqlErrors.of(e);
+        }
+    }
+
+    @Override
+    public long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
+        inBatch = true;
+        try {
+            return SqlExecutor.super.executeBatch(statement, rows, statementId, timeoutMillis);
+        } finally {
+            inBatch = false;
+            continuesBatch = false;
         }
     }
 
@@ -286,6 +307,24 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
+    public SessionLocks advisoryLocks() {
+        return context.advisoryLocks;
+    }
+
+    @Override
+    public Map<String, String> userSettings() {
+        String principal = context.options().principal();
+        try {
+            User user = principal == null || principal.isEmpty()
+                    ? null
+                    : namespace.users().find(Principals.name(principal));
+            return user == null ? Map.of() : user.settings();
+        } catch (NamespaceException e) {
+            throw SqlErrors.of(e);
+        }
+    }
+
+    @Override
     public boolean isReplica() {
         return namespace.isReadOnly();
     }
@@ -341,5 +380,6 @@ final class SessionExecutor implements SqlExecutor {
         active.closeResults();
         context.temporary.close();
         transaction.close();
+        context.advisoryLocks.close();
     }
 }

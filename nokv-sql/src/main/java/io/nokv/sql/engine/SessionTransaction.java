@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.error.SqlState;
 import java.util.function.Supplier;
@@ -19,6 +20,9 @@ final class SessionTransaction {
     private boolean dirty;
     private boolean hadLockingClause;
     private boolean mayAdvance;
+    private boolean joinedFirst;
+    /** The number of rows that plain changes have locked exclusively. */
+    private int lockedForWrite;
 
     SessionTransaction(LocalNamespace namespace, TempTables temporary, ActiveStatements active, SnapshotPin pin,
             Supplier<SessionState> state) {
@@ -46,16 +50,17 @@ final class SessionTransaction {
             txn = namespace.begin();
             dirty = false;
             hadLockingClause = false;
+            lockedForWrite = 0;
         }
         return txn;
     }
 
     /** Like {@link #begin}, for a statement that changes or locks rows. */
     NamespaceTxn join(boolean hasLockingClause) {
-        boolean isFirst = txn == null;
+        joinedFirst = txn == null;
         NamespaceTxn joined = begin();
         hadLockingClause |= hasLockingClause;
-        mayAdvance = isFirst || hadLockingClause;
+        mayAdvance = joinedFirst || hadLockingClause;
         return joined;
     }
 
@@ -65,6 +70,37 @@ final class SessionTransaction {
      */
     boolean mayAdvance() {
         return mayAdvance;
+    }
+
+    /** Moves the transaction to the latest version, if it has begun. Fails with a conflict if that version conflicts with its changes. */
+    void advance() {
+        if (txn == null) {
+            return;
+        }
+        active.detachResults();
+        int mark = txn.mark();
+        try {
+            txn.restartAt(mark);
+        } finally {
+            txn.release(mark);
+        }
+        state.get().versionAdvanced();
+    }
+
+    /** Records that the statement which joined last has started again at a later version. */
+    void restarted() {
+        if (!joinedFirst) {
+            state.get().versionAdvanced();
+        }
+    }
+
+    /** Returns how many more rows the plain changes of a READ COMMITTED transaction lock exclusively. */
+    int exclusiveLocksLeft() {
+        return RowLockRequest.MAX_WRITE_LOCKS - lockedForWrite;
+    }
+
+    void lockedExclusively(int rows) {
+        lockedForWrite += rows;
     }
 
     boolean holdsRowLocks() {

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
@@ -51,14 +52,15 @@ public final class Execution implements Frame, AutoCloseable {
      * @param topology fails for those who may not see it
      * @param settings the session's settings by lower-case name
      * @param administers whether the user is a superuser
-     * @param session null in a fragment of another node's statement
+     * @param session null in a fragment of another node's statement, as are the locks
      * @param backend the client's connection; null unless it uses PostgreSQL's protocol
      */
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
             MemoryPool memory,
             Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
-            BooleanSupplier administers, SessionState session, Backend backend, ObjectNames objectNames,
+            BooleanSupplier administers, SessionState session, SessionLocks locks, Backend backend,
+            ObjectNames objectNames,
             Workspace workspace) {}
 
     private final LocalNamespace namespace;

@@ -1,7 +1,9 @@
 package io.nokv.sql.lock;
 
 import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Outcome;
@@ -13,6 +15,7 @@ import io.nokv.sql.exec.SelectedPaths;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,24 +36,31 @@ public final class StatementLocks {
     /** A lock on the inode of a row. */
     record InodeLock(String mount, long inode, Mode mode) {}
 
+    private static final Set<Reason> LOCK_DENIED = Set.of(Reason.PERMISSION_DENIED, Reason.NOT_PERMITTED,
+            Reason.NOT_FOUND);
+
     private final NamespaceTxn txn;
     private final Clock clock;
     private final long timeoutMillis;
     private final boolean rereadsSkipped;
     /** Whether each inode was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
     private final Map<InodeLock, Boolean> decided = new HashMap<>();
+    private final int maxExclusive;
+    private int lockedExclusively;
     private boolean skippedChanged;
     private Restart restart = Restart.NONE;
 
     /**
      * @param timeoutMillis the limit for the wait for one lock; 0 for none
      * @param rereadsSkipped whether {@link Restart#RELEASING_LOCKS} is possible
+     * @param maxExclusive the number of rows that a plain change locks exclusively, so that it waits for other plain changes instead of conflicting
      */
-    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, boolean rereadsSkipped) {
+    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, boolean rereadsSkipped, int maxExclusive) {
         this.txn = txn;
         this.clock = clock;
         this.timeoutMillis = timeoutMillis;
         this.rereadsSkipped = rereadsSkipped;
+        this.maxExclusive = maxExclusive;
     }
 
     /** Makes these the locks of an execution. */
@@ -66,6 +76,11 @@ public final class StatementLocks {
 
     public Restart restart() {
         return restart;
+    }
+
+    /** Returns the number of rows that a plain change has locked exclusively. */
+    public int lockedExclusively() {
+        return lockedExclusively;
     }
 
     /** Returns true if the statement has locked the inode, false if it has skipped it, and otherwise null. */
@@ -124,6 +139,10 @@ public final class StatementLocks {
      */
     void lockForWrite(Execution execution, String mount, List<Long> inodes, List<Long> places) {
         SelectedPaths.of(execution).add(mount, places);
+        if (!inodes.isEmpty() && lockedExclusively + inodes.size() <= maxExclusive
+                && tryLockExclusively(execution, mount, inodes)) {
+            return;
+        }
         for (int done = 0; done < inodes.size();) {
             List<Outcome> outcomes = txn.lockRows(
                     new RowLockRequest(mount, inodes.subList(done, inodes.size()), Mode.WRITE, Policy.NOWAIT, 0));
@@ -134,6 +153,21 @@ public final class StatementLocks {
                 return;
             }
         }
+    }
+
+    /** Returns false if the user may not lock one of the inodes. The change itself may still be permitted, and checks its own rights. */
+    private boolean tryLockExclusively(Execution execution, String mount, List<Long> inodes) {
+        try {
+            lockAll(execution, mount, inodes, Mode.EXCLUSIVE, Policy.WAIT);
+        } catch (NamespaceException e) {
+            if (!LOCK_DENIED.contains(e.reason())) {
+                throw e;
+            }
+            return false;
+        }
+        lockedExclusively += inodes.size();
+        requireUnchangedPaths();
+        return true;
     }
 
     private void lockAll(Execution execution, String mount, List<Long> inodes, Mode mode, Policy policy) {

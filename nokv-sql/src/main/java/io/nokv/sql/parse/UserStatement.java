@@ -15,6 +15,13 @@ public sealed interface UserStatement extends ParsedStatement {
     /** A statement with UID or NOUID. @param identity null for NOUID */
     record WithIdentity(UserStatement rest, String user, Identity identity) implements UserStatement {}
 
+    /**
+     * ALTER USER with SET or RESET.
+     *
+     * @param assignment null for RESET ALL
+     */
+    record Configure(String user, SessionCommand.Assignment assignment) implements UserStatement {}
+
     record Drop(List<String> users, boolean ifExists) implements UserStatement {}
 
     /**

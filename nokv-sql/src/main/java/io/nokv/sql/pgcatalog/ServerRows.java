@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The tables of pg_catalog that describe the whole server: databases, roles, settings, connections and time zones. */
 final class ServerRows {
@@ -47,7 +48,8 @@ final class ServerRows {
             rows.add().set("oid", role.oid()).set("rolname", role.name()).set("rolsuper", superuser)
                     .set("rolinherit", true).set("rolcreaterole", superuser).set("rolcreatedb", superuser)
                     .set("rolcanlogin", role.user().login()).set("rolreplication", false).set("rolconnlimit", -1)
-                    .set("rolpassword", PASSWORD).set("rolbypassrls", superuser);
+                    .set("rolpassword", PASSWORD).set("rolbypassrls", superuser)
+                    .set("rolconfig", settingsOf(role.user()));
         }
     }
 
@@ -57,9 +59,16 @@ final class ServerRows {
             if (user.login()) {
                 rows.add().set("usename", user.name()).set("usesysid", role.oid())
                         .set("usecreatedb", user.administrator()).set("usesuper", user.administrator())
-                        .set("userepl", false).set("usebypassrls", user.administrator()).set("passwd", PASSWORD);
+                        .set("userepl", false).set("usebypassrls", user.administrator()).set("passwd", PASSWORD)
+                        .set("useconfig", settingsOf(user));
             }
         }
+    }
+
+    private static @Nullable List<String> settingsOf(User user) {
+        return user.settings().isEmpty()
+                ? null
+                : user.settings().entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList();
     }
 
     private static void groups(CatalogSnapshot catalog, SystemRows rows) {

@@ -40,8 +40,7 @@ final class SessionFunctions {
         into.add("current_setting", TEXT, List.of(TEXT, BOOLEAN), SessionFunctions::setting);
         into.addNullable("set_config", TEXT, List.of(TEXT, TEXT, BOOLEAN), SessionFunctions::assign);
         into.addNullable("pg_sleep", TEXT, List.of(DOUBLE), SessionFunctions::sleep);
-        // Pools call it to reset a connection. No function takes an advisory lock, so there is none to release.
-        into.addNullable("pg_advisory_unlock_all", TEXT, List.of(), (_, _) -> "");
+        AdvisoryLockFunctions.register(into);
         connection(into);
         signal(into, "pg_cancel_backend", Backend::cancel);
         signal(into, "pg_terminate_backend", Backend::terminate);

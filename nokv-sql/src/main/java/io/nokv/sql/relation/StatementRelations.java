@@ -15,6 +15,7 @@ import io.nokv.sql.parse.RelationResolver;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.row.Trees;
+import io.nokv.sql.typing.VolatileCall;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -93,7 +94,7 @@ public final class StatementRelations implements RelationResolver {
                 }
                 String name = Trees.name(call);
                 FunctionOperator own = FunctionOperator.find(name);
-                if (SESSION_EFFECTS.contains(name) || (own != null
+                if (SESSION_EFFECTS.contains(name) || VolatileCall.isAdvisoryLock(name) || (own != null
                         && own.function().hasEffect())) {
                     throw SqlState.NOT_SUPPORTED.failure("a view cannot call " + name + ", which has side effects");
                 }

@@ -125,6 +125,7 @@ public final class Commands {
             settings.resetAll();
             transaction.discardTemporary();
             transaction.listeners().unlisten(null);
+            transaction.locks().releaseAll();
             transaction.finish();
         } else if (target.equals("TEMP")) {
             transaction.discardTemporary();

@@ -1,5 +1,6 @@
 package io.nokv.sql.session;
 
+import io.nokv.base.system.WaitFree;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -62,7 +63,7 @@ public final class Session implements SqlSession {
 
     private static Settings initialSettings(SqlExecutor executor, SqlEngine.SessionOptions options) {
         Settings settings = Settings.defaults(options.user(), options.zone()).withAll(options.defaults())
-                .withAll(options.settings());
+                .withAll(executor.userSettings()).withAll(options.settings());
         return (executor.isReplica() ? settings.asStandby() : settings).withDefaultModes();
     }
 
@@ -113,6 +114,7 @@ public final class Session implements SqlSession {
     public SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
         TransactionSettings.Snapshot before = beginStatement();
+        int lockMark = transaction.locks().mark();
         try {
             SqlResult result = statement instanceof PreparedCommand command
                     ? execute(command.statement(), parameters, statementId, maxRows, timeoutMillis)
@@ -123,7 +125,7 @@ public final class Session implements SqlSession {
             }
             return transaction.inBlock() ? result : new AutocommitRows(result, transaction);
         } catch (RuntimeException | Error e) {
-            transaction.failStatement(before);
+            transaction.failStatement(before, lockMark);
             throw e;
         }
     }
@@ -131,6 +133,9 @@ public final class Session implements SqlSession {
     /** Ends the transaction of an earlier autocommitted query whose rows the caller has not read to their end. */
     private TransactionSettings.Snapshot beginStatement() {
         requireOpen();
+        if (transaction.locks().mark() > 0) {
+            WaitFree.refuse();
+        }
         transaction.finish();
         return settings.snapshot();
     }
@@ -168,12 +173,13 @@ public final class Session implements SqlSession {
                     .toArray();
         }
         TransactionSettings.Snapshot before = beginStatement();
+        int lockMark = transaction.locks().mark();
         try {
             long[] counts = transaction.executeBatch(statement, rows, statementId, timeoutMillis);
             transaction.finish();
             return counts;
         } catch (RuntimeException | Error e) {
-            transaction.failStatement(before);
+            transaction.failStatement(before, lockMark);
             throw e;
         }
     }
@@ -249,7 +255,7 @@ public final class Session implements SqlSession {
 
     @Override
     public boolean holdsLocks() {
-        return executor.holdsRowLocks();
+        return executor.holdsRowLocks() || transaction.locks().holdsAny();
     }
 
     // ---- properties -------------------------------------------------------------------------------------------

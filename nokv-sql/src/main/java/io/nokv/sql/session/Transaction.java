@@ -1,6 +1,7 @@
 package io.nokv.sql.session;
 
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The transaction state machine of a session. It owns everything that commits or rolls back with a transaction: the executor's changes, the
- * savepoints, the settings and the portals. Statements reach the executor only through this class. Used by one thread at a time.
+ * savepoints, the settings, the advisory locks and the portals. Statements reach the executor only through this class. Used by one thread at a time.
  *
  * <p>
  * As in PostgreSQL, a transaction is always in progress. Without a block it ends at {@link #finish}: after a simple query, at Sync, or after a JDBC
@@ -38,11 +39,12 @@ public final class Transaction {
     }
 
     /** A savepoint. Its mark is valid once the executor's transaction has begun. */
-    private record Savepoint(String name, int mark, Set<String> channels) {}
+    private record Savepoint(String name, int mark, int lockMark, Set<String> channels) {}
 
     private final SqlExecutor executor;
     private final Executions executions;
     private final TransactionSettings settings;
+    private final SessionLocks locks;
     private final Portals portals;
     private final Listeners listeners;
     private final List<Savepoint> savepoints = new ArrayList<>();
@@ -61,6 +63,7 @@ public final class Transaction {
         this.executor = executor;
         this.executions = executions;
         this.settings = settings;
+        this.locks = executor.advisoryLocks();
         this.portals = portals;
         this.listeners = new Listeners(executor);
     }
@@ -92,9 +95,9 @@ public final class Transaction {
         return state == State.FAILED;
     }
 
-    /** Returns whether the client has no block open and no uncommitted change. Callable from any thread. */
+    /** Returns whether the client has no block open, no uncommitted change and no lock that ends with the transaction. Callable from any thread. */
     public boolean isAutocommit() {
-        return state == State.DEFAULT && !executorBegun;
+        return state == State.DEFAULT && !executorBegun && locks.mark() == 0;
     }
 
     /** Returns whether the transaction outlasts the current statement or message. */
@@ -250,6 +253,10 @@ public final class Transaction {
         return Arrays.stream(executeBatch(insert, rows, id, 0)).sum();
     }
 
+    SessionLocks locks() {
+        return locks;
+    }
+
     /** Drops the session's temporary tables and views. */
     void discardTemporary() {
         if (state != State.DEFAULT) {
@@ -260,6 +267,7 @@ public final class Transaction {
 
     private void prepareFor(PreparedSql statement, boolean last) {
         requireNotFailed();
+        locks.requireNotLost();
         settings.fixModes();
         if (statement.kind() != PreparedSql.Kind.CHANGE && !statement.locksRows()) {
             if (state == State.OPEN) {
@@ -299,7 +307,8 @@ public final class Transaction {
         if (!savepoints.isEmpty()) {
             try {
                 int mark = executor.savepoint();
-                savepoints.replaceAll(savepoint -> new Savepoint(savepoint.name, mark, savepoint.channels));
+                savepoints.replaceAll(
+                        savepoint -> new Savepoint(savepoint.name, mark, savepoint.lockMark, savepoint.channels));
             } catch (RuntimeException e) {
                 rollbackExecutor();
                 throw e;
@@ -381,9 +390,10 @@ public final class Transaction {
     }
 
     /** Handles an error as JDBC does. The executor has undone the statement's changes, and an open block continues. */
-    void failStatement(TransactionSettings.Snapshot before) {
+    void failStatement(TransactionSettings.Snapshot before, int lockMark) {
         if (inBlock()) {
             settings.restore(before);
+            locks.releaseSince(lockMark);
         } else {
             rollback();
         }
@@ -406,6 +416,7 @@ public final class Transaction {
             if (savepoints.isEmpty()) {
                 rollbackExecutor();
             }
+            locks.releaseSince(savepoints.isEmpty() ? 0 : savepoints.getLast().lockMark);
         }
     }
 
@@ -414,6 +425,7 @@ public final class Transaction {
         try {
             portals.closeIf(portal -> portal.depth != Portal.COMMITTED && !(portal.held && portal.runnable));
             if (executorBegun) {
+                locks.requireNotLost();
                 executorBegun = false;
                 executor.commit();
             }
@@ -434,6 +446,7 @@ public final class Transaction {
     }
 
     private void ended(boolean committed) {
+        locks.releaseSince(0);
         settings.endTransaction(committed);
         savepoints.clear();
         pipelined = false;
@@ -448,7 +461,7 @@ public final class Transaction {
         requireExplicitBlock("SAVEPOINT");
         int mark = executorBegun ? executor.savepoint() : 0;
         settings.savepoint(name);
-        savepoints.add(new Savepoint(name, mark, listeners.savepoint()));
+        savepoints.add(new Savepoint(name, mark, locks.mark(), listeners.savepoint()));
     }
 
     void release(String name) {
@@ -471,6 +484,7 @@ public final class Transaction {
         }
         savepoints.subList(index + 1, savepoints.size()).clear();
         settings.rollbackTo(index);
+        locks.releaseSince(savepoint.lockMark);
         listeners.rollbackTo(savepoint.channels);
         state = State.OPEN;
     }

@@ -39,7 +39,14 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
 
     /** Returns whether the text of an expression may contain a volatile call. */
     public static boolean mayBeIn(String expression) {
-        return FUNCTIONS.stream().anyMatch(expression.toUpperCase(Locale.ROOT)::contains);
+        String upper = expression.toUpperCase(Locale.ROOT);
+        return FUNCTIONS.stream().anyMatch(upper::contains) || upper.contains("_ADVISORY_");
+    }
+
+    /** Returns whether a function takes or releases advisory locks. The name may be in any case. */
+    public static boolean isAdvisoryLock(String name) {
+        String upper = name.toUpperCase(Locale.ROOT);
+        return upper.startsWith("PG_ADVISORY_") || upper.startsWith("PG_TRY_ADVISORY_");
     }
 
     /** The volatile calls of one statement. */
@@ -49,7 +56,8 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
 
         /** Returns the converted call with its own operator if the function is volatile, and otherwise unchanged. */
         RexNode identify(RexBuilder rex, SqlCall written, RexNode converted) {
-            return FUNCTIONS.contains(written.getOperator().getName()) && converted instanceof RexCall call
+            String name = written.getOperator().getName();
+            return (FUNCTIONS.contains(name) || isAdvisoryLock(name)) && converted instanceof RexCall call
                     && call.getOperator() instanceof Computed function
                             ? rex.makeCall(call.getType(), calls.computeIfAbsent(written.getParserPosition(),
                                     _ -> new VolatileCall(function, calls.size())), call.getOperands())

@@ -78,9 +78,13 @@ final class LocalCluster {
         for (int number = count; number >= 1; number--) {
             Map<String, Object> config = new LinkedHashMap<>();
             config.put("data", folder(number).resolve("data").toString());
-            config.put("jdbc", ports(jdbc.get(number - 1), jdbcReads.get(number - 1)));
+            Map<String, Object> jdbcSection = ports(jdbc.get(number - 1), jdbcReads.get(number - 1));
+            jdbcSection.put("readCommitted", true);
+            config.put("jdbc", jdbcSection);
             config.put("grpc", ports(grpc.get(number - 1), grpcReads.get(number - 1)));
-            config.put("postgres", ports(postgres.get(number - 1), postgresReads.get(number - 1)));
+            Map<String, Object> postgresSection = ports(postgres.get(number - 1), postgresReads.get(number - 1));
+            postgresSection.put("dialect", "postgresql");
+            config.put("postgres", postgresSection);
             config.put("http", Map.of("port", http.get(number - 1)));
             config.put("cluster", Map.of("node", number, "members", members));
             Files.createDirectories(folder(number));
@@ -90,8 +94,8 @@ final class LocalCluster {
         return true;
     }
 
-    private static Map<String, Integer> ports(int port, int replicaPort) {
-        Map<String, Integer> ports = new LinkedHashMap<>();
+    private static Map<String, Object> ports(int port, int replicaPort) {
+        Map<String, Object> ports = new LinkedHashMap<>();
         ports.put("port", port);
         ports.put("replicaPort", replicaPort);
         return ports;

@@ -234,14 +234,27 @@ public final class UserTable implements Users {
             return new UserRecord(login == null ? record.login() : login,
                     administrator == null ? record.administrator() : administrator,
                     verifier == null ? record.verifier() : encoded(verifier), record.createdAtMillis(),
-                    record.grants(), record.memberOf(), record.identity());
+                    record.grants(), record.memberOf(), record.identity(), record.settings());
         });
     }
 
     @Override
     public User setIdentity(String name, Identity identity) {
         return update(name, (users, record) -> new UserRecord(record.login(), record.administrator(), record.verifier(),
-                record.createdAtMillis(), record.grants(), record.memberOf(), identity));
+                record.createdAtMillis(), record.grants(), record.memberOf(), identity, record.settings()));
+    }
+
+    @Override
+    public User setSetting(String name, String setting, String value) {
+        return update(name, (users, record) -> {
+            Map<String, String> settings = new HashMap<>();
+            if (setting != null) {
+                settings.putAll(record.settings());
+                settings.compute(setting, (_, _) -> value);
+            }
+            return new UserRecord(record.login(), record.administrator(), record.verifier(), record.createdAtMillis(),
+                    record.grants(), record.memberOf(), record.identity(), settings);
+        });
     }
 
     @Override
@@ -288,7 +301,7 @@ public final class UserTable implements Users {
             roles.remove(role);
         }
         return new UserRecord(record.login(), record.administrator(), record.verifier(), record.createdAtMillis(),
-                record.grants(), List.copyOf(roles), record.identity());
+                record.grants(), List.copyOf(roles), record.identity(), record.settings());
     }
 
     @Override
@@ -307,7 +320,7 @@ public final class UserTable implements Users {
                 grants.add(new Granted(number, directory, privilege));
             }
             return new UserRecord(record.login(), record.administrator(), record.verifier(), record.createdAtMillis(),
-                    grants, record.memberOf(), record.identity());
+                    grants, record.memberOf(), record.identity(), record.settings());
         });
     }
 
@@ -395,7 +408,7 @@ public final class UserTable implements Users {
             inherit(record, records, grants, inherited);
             all.put(name, new User(name, record.login(), record.administrator(),
                     ScramVerifier.parse(record.verifier()), record.createdAtMillis(), grants.get(name),
-                    record.memberOf(), inherited, record.identity()));
+                    record.memberOf(), inherited, record.identity(), record.settings()));
         });
         return all;
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockLeader implements LockService {
     static final long LEASE_NANOS = 6_000_000_000L;
+    /** The holder of an advisory lock gives it up this long before its lease ends. */
+    static final long MARGIN_NANOS = 500_000_000L;
     static final long GRACE_NANOS = 2_000_000_000L;
 
     private static final class Term {
@@ -82,7 +85,10 @@ final class LockLeader implements LockService {
         Term current = requireTerm();
         long grace = current.startNanos + GRACE_NANOS - ports.clock().monotonicNanos();
         if (request.mode() != Mode.WRITE) {
-            announce(current);
+            // Plain changes never wait for an advisory lock, so they need not know of one.
+            if (!LockIds.isAdvisory(request.mount())) {
+                announce(current);
+            }
         } else if (!current.inUse && !inheritsLocks(current, grace > 0)) {
             return List.of();
         }
@@ -155,6 +161,12 @@ final class LockLeader implements LockService {
     @Override
     public boolean reclaim(long owner, List<Lock> locks) {
         Term current = requireTerm();
+        if (!locks.isEmpty() && LockIds.isAdvisory(locks.getFirst().mount())) {
+            // After the grace period, another owner may have taken and released a lock that the table lacks.
+            return ports.clock().monotonicNanos() - current.startNanos < GRACE_NANOS
+                    ? current.table.reclaim(owner, locks)
+                    : current.table.renew(Map.of(owner, locks.size())).isEmpty();
+        }
         boolean complete = current.table.reclaim(owner, locks);
         announce(current);
         return complete;

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import java.util.List;
 import java.util.Map;
 
-/** The calls of the lock table. Each may be repeated after a lost response. An owner is a transaction, named by a random number. Thread-safe. */
+/** The calls of the lock table. Each may be repeated after a lost response. An owner is a transaction or a session; see {@link LockIds}. Thread-safe. */
 interface LockService {
     record Lock(long mount, long inode, Mode mode) {}
 

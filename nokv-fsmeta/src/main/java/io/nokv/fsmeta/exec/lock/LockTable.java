@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The row locks of a database, with their waiters, in memory. Thread-safe. */
+/** The row and advisory locks of a database, with their waiters, in memory. Thread-safe. */
 final class LockTable implements LockService {
     /** The longest wait of one request. Between two requests the caller checks for cancellation. */
     static final long WAIT_NANOS = 100_000_000L;
@@ -38,11 +39,16 @@ final class LockTable implements LockService {
     private record Holder(Owner owner, Mode mode) {}
 
     private static final class Owner {
+        final long session;
         final Set<Lock> held = new HashSet<>();
         long renewedNanos;
-        @Nullable
-        Lock awaited;
+
+        Owner(long id) {
+            session = LockIds.sessionOf(id);
+        }
     }
+
+    private record Wait(Owner owner, Lock lock) {}
 
     private final Ports ports;
     private final long leaseNanos;
@@ -51,6 +57,8 @@ final class LockTable implements LockService {
     private final Map<Long, Owner> owners = new HashMap<>();
     private final Map<Row, List<Holder>> holders = new HashMap<>();
     private final Map<Row, List<Promise<Void>>> waiters = new HashMap<>();
+    /** The requests that wait, by session. */
+    private final Map<Long, Wait> waits = new HashMap<>();
     /** The commit version of the last holder. It spares SKIP LOCKED a read of each row that was finished a moment ago. */
     private final LinkedHashMap<Row, Long> recentCommits = new LinkedHashMap<>();
     private int size;
@@ -79,12 +87,12 @@ final class LockTable implements LockService {
                 if (busy == null) {
                     return outcomes;
                 }
-                boolean waits = request.policy() == Policy.WAIT && left > 0;
-                if (!waits || closesCycle(owner, busy)) {
-                    outcomes.add(waits ? Outcome.DEADLOCK : Outcome.BUSY);
+                boolean mayWait = request.policy() == Policy.WAIT && left > 0;
+                if (!mayWait || closesCycle(owner, busy)) {
+                    outcomes.add(mayWait ? Outcome.DEADLOCK : Outcome.BUSY);
                     return outcomes;
                 }
-                owner.awaited = busy;
+                waits.put(owner.session, new Wait(owner, busy));
                 waiters.computeIfAbsent(Row.of(busy), _ -> new ArrayList<>()).add(released);
             } finally {
                 forgetIfEmpty(request.owner());
@@ -137,8 +145,8 @@ final class LockTable implements LockService {
             return;
         }
         if (size >= MAX_LOCKS) {
-            throw new NokvException(FailureCode.TOO_LARGE, "the transactions of the database hold " + MAX_LOCKS
-                    + " row locks, which is the limit; lock fewer rows at a time");
+            throw new NokvException(FailureCode.TOO_LARGE, "the sessions of the database hold " + MAX_LOCKS
+                    + " row and advisory locks, which is the limit; take fewer locks at a time");
         }
         owner.held.add(lock);
         holders.computeIfAbsent(Row.of(lock), _ -> new ArrayList<>(1)).add(new Holder(owner, lock.mode()));
@@ -146,17 +154,18 @@ final class LockTable implements LockService {
     }
 
     private boolean closesCycle(Owner owner, Lock wanted) {
-        Set<Owner> seen = new HashSet<>();
-        Deque<Map.Entry<Owner, Lock>> waits = new ArrayDeque<>(List.of(Map.entry(owner, wanted)));
-        while (!waits.isEmpty()) {
-            Map.Entry<Owner, Lock> wait = waits.remove();
-            for (Holder holder : holders.getOrDefault(Row.of(wait.getValue()), List.of())) {
-                if (blocks(holder, wait.getKey(), wait.getValue())) {
-                    if (holder.owner.equals(owner)) {
+        Set<Long> seen = new HashSet<>();
+        Deque<Wait> reached = new ArrayDeque<>(List.of(new Wait(owner, wanted)));
+        while (!reached.isEmpty()) {
+            Wait wait = reached.remove();
+            for (Holder holder : holders.getOrDefault(Row.of(wait.lock), List.of())) {
+                if (blocks(holder, wait.owner, wait.lock)) {
+                    if (holder.owner.session == owner.session) {
                         return true;
                     }
-                    if (holder.owner.awaited != null && seen.add(holder.owner)) {
-                        waits.add(Map.entry(holder.owner, holder.owner.awaited));
+                    Wait next = waits.get(holder.owner.session);
+                    if (next != null && seen.add(holder.owner.session)) {
+                        reached.add(next);
                     }
                 }
             }
@@ -172,7 +181,7 @@ final class LockTable implements LockService {
             timer.cancel();
             mutex.lock();
             try {
-                owner.awaited = null;
+                waits.remove(owner.session);
                 List<Promise<Void>> others = waiters.get(row);
                 if (others != null && others.remove(released) && others.isEmpty()) {
                     waiters.remove(row);
@@ -186,7 +195,7 @@ final class LockTable implements LockService {
     /** Returns an owner with a renewed lease. Now and then it removes the owners whose lease has expired. */
     private Owner owner(long id) {
         long now = ports.clock().monotonicNanos();
-        Owner owner = owners.computeIfAbsent(id, _ -> new Owner());
+        Owner owner = owners.computeIfAbsent(id, Owner::new);
         owner.renewedNanos = now;
         if (now - sweptNanos > leaseNanos / 8) {
             sweptNanos = now;

@@ -4,28 +4,33 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.TimeLimit;
+import io.nokv.fsmeta.api.AdvisoryLocks;
+import io.nokv.fsmeta.api.LockManager;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The row locks as one executor uses them. A single server has the table itself. In a distributed store one leader has it, and this class renews the
- * leases of the local transactions and restores their locks at a new leader. Thread-safe.
+ * The row and advisory locks as one executor uses them. A single server has the table itself. In a distributed store one leader has it, and this class renews the
+ * leases of the local owners and restores their locks at a new leader. Thread-safe.
  */
-public final class RowLocks {
+public final class RowLocks implements LockManager {
     private static final long RENEW_NANOS = 250_000_000L;
     /** The time limit for calls whose failure the statement survives. */
     private static final long OPTIONAL_CALL_NANOS = 1_000_000_000L;
@@ -33,19 +38,21 @@ public final class RowLocks {
 
     private final TxnRunner runner;
     private final Ports ports;
+    private final Mounts mounts;
     private final LockService local;
     private volatile LockService service;
-    /** The transactions whose leases need renewal, by owner. */
-    private final Map<Long, TransactionLocks> leased = new ConcurrentHashMap<>();
+    /** The owners whose leases need renewal. */
+    private final Map<Long, Leaseholder> leased = new ConcurrentHashMap<>();
     private final AtomicBoolean renewing = new AtomicBoolean();
     /** The mark of the topic at which the leader last reported that nobody uses locks. Until it moves, plain changes need no call. */
     private volatile long unusedAt = -1;
     private volatile boolean inUse;
     private volatile boolean closed;
 
-    public RowLocks(TxnRunner runner, Ports ports, Attempts attempts) {
+    public RowLocks(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts) {
         this.runner = runner;
         this.ports = ports;
+        this.mounts = mounts;
         this.local = runner.isDistributed()
                 ? new LockLeader(runner, ports, attempts)
                 : new LockTable(ports, Long.MAX_VALUE);
@@ -87,13 +94,21 @@ public final class RowLocks {
         }
     }
 
-    public TransactionLocks begin(Txn txn) {
-        return new TransactionLocks(this, runner, txn, ports.entropy().nextLong());
+    /** Returns the locks of a new transaction. The session is 0 if it has none. */
+    public TransactionLocks begin(Txn txn, long session) {
+        long random = ports.entropy().nextLong();
+        return new TransactionLocks(this, runner, txn, session == 0 ? random : LockIds.ofTransaction(session, random));
+    }
+
+    @Override
+    public AdvisoryLocks advisoryLocks(String mount, long session) {
+        return new AdvisoryLockOwner(this, ports, runner.isDistributed(), mounts.number(runner.latest(), mount),
+                LockIds.ofSession(session));
     }
 
     /** See {@link LockService#acquire}. A change does not depend on the leader as long as no transaction is known to use locks. */
     List<Outcome> acquire(LockService.Request request) {
-        if (!runner.isDistributed()) {
+        if (!runner.isDistributed() || LockIds.isAdvisory(request.mount())) {
             return service.acquire(request);
         }
         if (request.mode() != Mode.WRITE) {
@@ -122,8 +137,9 @@ public final class RowLocks {
         return outcomes;
     }
 
-    void release(long owner, List<LockService.Lock> locks) {
-        tryCall(() -> service.release(owner, locks));
+    /** Returns false if the leader is unreachable. */
+    boolean release(long owner, List<LockService.Lock> locks) {
+        return tryCall(() -> service.release(owner, locks));
     }
 
     void releaseAll(long owner, long commitVersion) {
@@ -132,14 +148,15 @@ public final class RowLocks {
     }
 
     /** Makes a call that may fail. A lock whose release is lost ends with its transaction or its lease. */
-    private void tryCall(Runnable call) {
+    private boolean tryCall(Runnable call) {
         try {
-            briefly(() -> {
+            return briefly(() -> {
                 call.run();
                 return true;
             });
         } catch (NokvException | NamespaceException _) {
             // The leader is unreachable.
+            return false;
         }
     }
 
@@ -147,12 +164,20 @@ public final class RowLocks {
         return runner.isDistributed() ? TimeLimit.within(() -> OPTIONAL_CALL_NANOS, call) : call.get();
     }
 
-    /** Renews the lease of a transaction until {@link #releaseAll}. */
-    void keepAlive(long owner, TransactionLocks locks) {
+    /** Renews the lease of an owner until {@link #releaseAll} or {@link #stopRenewal}. */
+    void keepAlive(long owner, Leaseholder locks) {
         if (runner.isDistributed()) {
             leased.put(owner, locks);
             scheduleRenewal();
         }
+    }
+
+    void stopRenewal(long owner) {
+        leased.remove(owner);
+    }
+
+    boolean isRenewed(long owner) {
+        return leased.containsKey(owner);
     }
 
     private void scheduleRenewal() {
@@ -165,10 +190,15 @@ public final class RowLocks {
         try {
             Map<Long, Integer> held = new HashMap<>();
             leased.forEach((owner, locks) -> held.put(owner, locks.count()));
-            for (long owner : held.isEmpty() || closed ? List.<Long>of() : service.renew(held)) {
-                TransactionLocks locks = leased.get(owner);
+            if (held.isEmpty() || closed) {
+                return;
+            }
+            long sentNanos = ports.clock().monotonicNanos();
+            Set<Long> incomplete = new HashSet<>(service.renew(held));
+            for (long owner : held.keySet()) {
+                Leaseholder locks = leased.get(owner);
                 if (locks != null) {
-                    reclaim(owner, locks);
+                    locks.renewed(service, !incomplete.contains(owner), sentNanos);
                 }
             }
         } catch (NokvException | NamespaceException _) {
@@ -176,16 +206,6 @@ public final class RowLocks {
         } finally {
             renewing.set(false);
             scheduleRenewal();
-        }
-    }
-
-    private void reclaim(long owner, TransactionLocks locks) {
-        if (!service.reclaim(owner, locks.all())) {
-            locks.lost();
-        }
-        if (!leased.containsKey(owner)) {
-            // The transaction has ended meanwhile.
-            service.releaseAll(owner, 0);
         }
     }
 

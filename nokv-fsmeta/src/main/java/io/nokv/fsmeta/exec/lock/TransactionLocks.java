@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The row locks of one transaction. It is used by the thread of the transaction, and read by the renewal of leases. */
-public final class TransactionLocks {
+public final class TransactionLocks implements Leaseholder {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record LockedRow(byte[] key, long readVersion) {}
 
@@ -145,6 +145,7 @@ public final class TransactionLocks {
     }
 
     /** Returns the number of locks, which is a mark for {@link #releaseSince}. */
+    @Override
     public int count() {
         mutex.lock();
         try {
@@ -159,7 +160,7 @@ public final class TransactionLocks {
         return !guarded.isEmpty();
     }
 
-    List<Lock> all() {
+    private List<Lock> all() {
         mutex.lock();
         try {
             return List.copyOf(held);
@@ -196,8 +197,18 @@ public final class TransactionLocks {
         locks.release(owner, some);
     }
 
-    void lost() {
-        lost = true;
+    @Override
+    public void renewed(LockService table, boolean complete, long sentNanos) {
+        if (complete) {
+            return;
+        }
+        if (!table.reclaim(owner, all())) {
+            lost = true;
+        }
+        if (!locks.isRenewed(owner)) {
+            // The transaction has ended meanwhile.
+            table.releaseAll(owner, 0);
+        }
     }
 
     private void requireNotLost() {

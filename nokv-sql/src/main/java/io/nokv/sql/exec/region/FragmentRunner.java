@@ -135,7 +135,7 @@ public final class FragmentRunner implements RegionScans.Program {
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
                 ZoneId.of((String) session[2]), (Boolean) session[3],
                 TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,
-                FragmentRunner::needsSession, null, null, NO_NAMES, null);
+                FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
                 OuterSlots.NONE)) {
             x.setNowMillis((Long) session[4]);

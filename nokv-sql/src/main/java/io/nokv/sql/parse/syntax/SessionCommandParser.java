@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The parser for {@link SessionCommand}s. It follows PostgreSQL's grammar. */
 final class SessionCommandParser {
@@ -33,7 +34,7 @@ final class SessionCommandParser {
 
     private final TokenStream in;
 
-    private SessionCommandParser(TokenStream in) {
+    SessionCommandParser(TokenStream in) {
         this.in = in;
     }
 
@@ -138,6 +139,16 @@ final class SessionCommandParser {
             return new SessionCommand.Assign("SET", local, modes("default_transaction_"));
         }
         return new SessionCommand.Assign("SET", local, List.of(assignment()));
+    }
+
+    /** Reads the SET or RESET clause of ALTER USER. Returns null for RESET ALL. */
+    @Nullable
+    Assignment ofUser() {
+        if (in.accept("SET")) {
+            return assignment();
+        }
+        in.expect("RESET");
+        return in.accept("ALL") ? null : new Assignment(shownName(), List.of());
     }
 
     private Assignment assignment() {

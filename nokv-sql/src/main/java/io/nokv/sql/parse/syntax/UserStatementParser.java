@@ -48,7 +48,11 @@ final class UserStatementParser {
             boolean ifExists = in.accept("IF", "EXISTS");
             return new UserStatement.Drop(in.list(in::name), ifExists);
         }
-        return withOptions(verb.equals("CREATE"), role, in.name());
+        String name = in.name();
+        if (verb.equals("ALTER") && (in.is("SET") || in.is("RESET"))) {
+            return new UserStatement.Configure(name, new SessionCommandParser(in).ofUser());
+        }
+        return withOptions(verb.equals("CREATE"), role, name);
     }
 
     private UserStatement withOptions(boolean creates, boolean role, String name) {

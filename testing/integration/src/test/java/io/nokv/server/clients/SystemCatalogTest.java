@@ -101,7 +101,8 @@ class SystemCatalogTest {
         assertEquals("one", text(bob, show));
         assertEquals("55P02", failure(bob, "SELECT set_config('server_version', '1', false)"));
         try (Connection jdbc = SERVER.connectNatively("bob")) {
-            assertEquals("0A000", failure(jdbc, "SELECT set_config('application_name', 'one', false)"));
+            execute(jdbc, "SELECT set_config('application_name', 'two', false)");
+            assertEquals("two", text(jdbc, show));
         }
     }
 

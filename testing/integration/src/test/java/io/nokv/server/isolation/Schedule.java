@@ -29,6 +29,7 @@ final class Schedule {
         final Client client;
         boolean inBlock;
         boolean keepsSnapshot;
+        boolean readCommitted;
         boolean hadLockingClause;
         /** Null until the first statement of the transaction. */
         Transaction txn;
@@ -98,7 +99,10 @@ final class Schedule {
         if (!session.inBlock && choice < 12) {
             session.inBlock = true;
             session.keepsSnapshot = choice < 2;
-            control(session, session.keepsSnapshot ? "BEGIN ISOLATION LEVEL REPEATABLE READ" : "BEGIN");
+            session.readCommitted = choice >= 8;
+            control(session, session.keepsSnapshot
+                    ? "BEGIN ISOLATION LEVEL REPEATABLE READ"
+                    : session.readCommitted ? "BEGIN ISOLATION LEVEL READ COMMITTED" : "BEGIN");
         } else if (session.txn != null && choice < 4) {
             commit(session);
         } else if (session.txn != null && choice == 4) {
@@ -108,7 +112,8 @@ final class Schedule {
         } else if (session.inBlock && choice < 8) {
             read(session);
         } else {
-            execute(session, Statement.random(random, transactionOf(session).view(), ++lastTag));
+            Statement statement = Statement.random(random, transactionOf(session).view(), ++lastTag);
+            execute(session, session.readCommitted ? statement.atReadCommitted() : statement);
         }
     }
 
@@ -118,9 +123,15 @@ final class Schedule {
 
     private void read(Session session) {
         Transaction txn = transactionOf(session);
+        Conflict conflict = session.readCommitted ? txn.advance() : Conflict.NONE;
         session.txn = session.inBlock ? txn : null;
         start(session, Tree.QUERY, List.of());
-        expect(session, txn.view().rows().toString(), false);
+        if (!expect(session, conflict == Conflict.CERTAIN ? CONFLICT : txn.view().rows().toString(),
+                conflict == Conflict.POSSIBLE)) {
+            abort(session);
+        } else if (session.readCommitted) {
+            count("reads at READ COMMITTED");
+        }
     }
 
     /** Sets a savepoint, or rolls back to the one that is set. */
@@ -161,6 +172,7 @@ final class Schedule {
     private void ended(Session session) {
         session.inBlock = false;
         session.keepsSnapshot = false;
+        session.readCommitted = false;
         session.hadLockingClause = false;
         session.txn = null;
         session.atSavepoint = null;

@@ -1,6 +1,7 @@
 package io.nokv.server.isolation;
 
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.setting.SettingRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -22,7 +23,9 @@ public final class Schedules {
         Map<String, Integer> counts = new TreeMap<>();
         Long only = Long.getLong("nokv.schedule");
         List<Client> clients = IntStream.range(0, 4).mapToObj(
-                i -> new Client(engines.get(i % engines.size()).open(new SqlEngine.SessionOptions(mount, "tester"))))
+                i -> new Client(engines.get(i % engines.size())
+                        .open(new SqlEngine.SessionOptions(mount, "tester")
+                                .withDefaults(Map.of(SettingRegistry.READ_COMMITTED, "on")))))
                 .toList();
         try {
             activateLocks(clients);

@@ -170,6 +170,13 @@ record Statement(String sql, List<Object> parameters, Selector selector, boolean
                 List.of(where.parameter()), where, where.usesPath(), mode, policy, null);
     }
 
+    /** Returns the statement as a READ COMMITTED transaction runs it: a plain change behaves as if it had FOR UPDATE. */
+    Statement atReadCommitted() {
+        return mode == Mode.WRITE
+                ? new Statement(sql, parameters, selector, usesPath, Mode.EXCLUSIVE, policy, change)
+                : this;
+    }
+
     boolean hasLockingClause() {
         return mode != Mode.WRITE;
     }

@@ -1,0 +1,36 @@
+package io.nokv.fsmeta.exec.lock;
+
+/** The numbers by which advisory locks share the table, and its messages, with row locks. */
+final class LockIds {
+    /** These bits are added to the mount of an advisory lock, whose key takes the place of the inode. No mount has them. */
+    private static final long SINGLE_KEY = 1L << 60;
+    private static final long KEY_PAIR = 1L << 61;
+    /** The owners of one session differ only in these low bits. */
+    private static final int OWNER_BITS = 20;
+
+    private LockIds() {}
+
+    static long advisorySpace(long mount, boolean pair) {
+        return mount | (pair ? KEY_PAIR : SINGLE_KEY);
+    }
+
+    static boolean isAdvisory(long mount) {
+        return mount >= SINGLE_KEY;
+    }
+
+    /** Returns the owner of a session's advisory locks, which is even. */
+    static long ofSession(long session) {
+        return session & ~1L;
+    }
+
+    /** Returns the owner for a transaction of a session, which is odd. */
+    static long ofTransaction(long session, long random) {
+        long low = (1L << OWNER_BITS) - 1;
+        return (session & ~low) | (random & low) | 1;
+    }
+
+    /** Returns a number that all owners of one session share. At most one of them waits at a time. */
+    static long sessionOf(long owner) {
+        return owner >>> OWNER_BITS;
+    }
+}

@@ -1,0 +1,62 @@
+package io.nokv.server.clients;
+
+import static io.nokv.server.clients.Protocol.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.server.config.ConfigException;
+import io.nokv.server.config.ConfigFile;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.config.PostgresSection;
+import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.sql.type.Dialect;
+import io.nokv.testing.Tier;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings that the configuration gives to the sessions of each port. */
+@Tag(Tier.INTEGRATION)
+class PortDefaultsTest {
+    private static final String AVERAGE = "SELECT pg_size_pretty(avg(n)) FROM generate_series(1023, 1025) n";
+
+    private static final Path PACKAGED = Path.of(System.getProperty("basedir", ""))
+            .resolve("../../build-tools/package/nokv.json").toAbsolutePath();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void thePackagedConfigurationSelectsPostgresqlOnItsPortAndReadCommittedOnBoth() throws SQLException {
+        NokvConfig config = ConfigFile.find(PACKAGED, directory)
+                .withPorts(null, 0, 0, 0).withPostgresPort(0);
+        try (StandaloneServer server = StandaloneServer.start(directory, config);
+                Connection jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
+                Connection postgres = DriverManager.getConnection("jdbc:postgresql://" + server.postgresAddress()
+                        + "/default?user=me&connectTimeout=0&sslResponseTimeout=600000")) {
+            assertEquals("nokv", run(jdbc, "SHOW nokv.dialect"));
+            assertTrue(run(postgres, AVERAGE).endsWith(" bytes"));
+            assertEquals("interval", run(postgres, "SELECT pg_typeof(now() - mtime)::text FROM inodes"));
+            for (Connection connection : List.of(jdbc, postgres)) {
+                run(connection, "BEGIN ISOLATION LEVEL READ COMMITTED");
+                assertEquals("read committed", run(connection, "SHOW transaction_isolation"));
+            }
+        }
+    }
+
+    @Test
+    void theDialectOfThePostgresPortDefaultsToThatOfJdbc() {
+        NokvConfig.JdbcSection jdbc = new NokvConfig.JdbcSection(null, null, null, null, null, null, "postgresql",
+                null);
+        assertEquals("postgresql", new PostgresSection(null, null, null).sessionDefaults(jdbc).get(Dialect.SETTING));
+        assertNull(new PostgresSection(null, null, "nokv").sessionDefaults(jdbc).get(Dialect.SETTING));
+        assertThrows(ConfigException.class, () -> new PostgresSection(null, null, "oracle"));
+    }
+}
