@@ -32,6 +32,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * Random calls of a {@link ModelClient} beside mutations: sessions, locks, authorities, quotas, indexes, snapshots and what is made of
@@ -204,7 +205,10 @@ record ModelServices(ModelClient client) {
     }
 
     private void quota(long scope) {
-        ModelFs.Limit limit = client.oneIn(4) ? new ModelFs.Limit(0, 0) : limit(scope);
+        setQuota(scope, client.oneIn(4) ? new ModelFs.Limit(0, 0) : limit(scope));
+    }
+
+    void setQuota(long scope, ModelFs.Limit limit) {
         ModelHistory.Call call = client.call("SetQuota", scope + " " + limit, CallContext.PLAIN,
                 () -> client.namespace.setQuota(MOUNT, scope, limit.bytes(), limit.inodes()));
         if (call.answer instanceof Reason reason) {
@@ -317,11 +321,15 @@ record ModelServices(ModelClient client) {
             return;
         }
         long era = client.era();
+        restore(to, alone, era, client.oneIn(2) ? SubtreeRestore.AT_ONCE : 1 + client.dice(8), _ -> {});
+    }
+
+    /** @param atOnce the most differences that one transaction restores */
+    void restore(SnapshotInfo to, boolean alone, long era, int atOnce, LongConsumer progress) {
         long top = to.rootInode();
-        int atOnce = client.oneIn(2) ? SubtreeRestore.AT_ONCE : 1 + client.dice(8);
         ModelHistory.Call call = client.call(alone ? "RestoreSubtree alone" : "RestoreSubtree", to,
                 CallContext.PLAIN.withEra(era), () -> client.namespace.restoreSubtree(MOUNT, top, to.readVersion(),
-                        RestoreResult.Missing.RECREATE, false, atOnce, _ -> {}));
+                        RestoreResult.Missing.RECREATE, false, atOnce, progress));
         call.effect = (state, commit) -> {
             // Concurrent changes can use up room that a restore of several transactions did not reserve.
             assertTrue(call.answer != Reason.QUOTA_EXCEEDED || commit.events().stream().allMatch(
