@@ -200,8 +200,9 @@ final class Queries {
         };
         Tree filtered = text(call,
                 dice.oneIn(4) ? optional(" FILTER (WHERE ", expressions.of(BOOL, scope, 1), ")") : "");
-        // The sum of BIGINTs is a NUMERIC in PostgreSQL.
-        return Tree.of(type.name(), call.sql().startsWith("SUM(") ? text("CAST(", filtered, " AS BIGINT)") : filtered);
+        // The sum of BIGINTs is a NUMERIC in PostgreSQL. A long text could grow past NoKV's limit in REPLACE.
+        return Tree.of(type.name(), call.sql().startsWith("SUM(") ? text("CAST(", filtered, " AS BIGINT)")
+                : call.sql().startsWith("STRING_AGG(") ? text("LEFT(", filtered, ", 200)") : filtered);
     }
 
     private Tree joined(Tree value) {
