@@ -5,7 +5,8 @@
  * named after their {@link io.nokv.fsmeta.api.Mutation}).
  *
  * <p>For a create, the executor begins a transaction, has {@code change} validate the create and buffer its rows, and commits. It retries after a
- * conflict. The transaction and its commit are in {@code io.nokv.fsmeta.runtime}.
+ * conflict. The transaction and its commit are in {@code io.nokv.fsmeta.runtime}. A {@code SELECT} gets a view of one version, whose scans are
+ * in {@code read}.
  *
  * <p>The subpackages form layers: {@code support}, {@code read}, {@code mount}, {@code quota}, {@code change} and {@code request}, each
  * using only those before it, and above them one package for each feature.

@@ -2,6 +2,9 @@
  * The transactional store over the regions of a cluster. {@link io.nokv.kv.cluster.KvNode} is one node's part, and
  * {@link io.nokv.kv.cluster.ClusterKv} what the namespace sees.
  *
+ * <p>A read or a scan goes to the region that has its keys, which {@code io.nokv.control.route} finds. That store reads the rows at the requested version
+ * in {@code io.nokv.kv.mvcc}, from the engine of {@code io.nokv.lsm}.
+ *
  * <p>The rows of a create are usually all in the region of its directory, so it needs no prewrite. {@code io.nokv.control.route} finds that region's
  * leader, where the commit continues in {@code io.nokv.kv.leader}.
  *

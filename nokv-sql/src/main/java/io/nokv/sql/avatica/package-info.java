@@ -1,6 +1,7 @@
 /**
  * Avatica's {@code Meta} over {@link io.nokv.sql.api.SqlEngine}: what every Avatica client, stock or ours, remote or
- * embedded, talks to. Start at {@link io.nokv.sql.avatica.NokvMeta}.
+ * embedded, talks to. Start at {@link io.nokv.sql.avatica.NokvMeta}. A statement continues in
+ * {@code io.nokv.sql.session}.
  *
  * <p>
  * A client connection is one {@code SqlSession}. Calls on one connection take turns in order of arrival (waiting at a
