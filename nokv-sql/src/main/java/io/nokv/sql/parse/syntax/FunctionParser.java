@@ -20,7 +20,6 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelectKeyword;
-import org.apache.calcite.sql.SqlSyntax;
 import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -119,19 +118,8 @@ final class FunctionParser {
             throw in.unsupported("the SQL/JSON syntax of " + simpleName.toUpperCase(Locale.ROOT));
         }
         in.expect(")");
-        SqlOperator ordered = OperatorTable.named(simpleName).stream()
-                .filter(operator -> operator.getSyntax() == SqlSyntax.ORDERED_FUNCTION).findFirst().orElse(null);
-        if (order == null && simpleName.equals("string_agg") && quantifier != null
-                && quantifier.getValue() == SqlSelectKeyword.DISTINCT) {
-            // PostgreSQL removes the duplicates by sorting, and users rely on the order.
-            order = SqlNodeList.of(Trees.copy(arguments.getFirst()));
-        }
-        if (ordered != null && order != null) {
-            arguments.add(order);
-        }
-        SqlCall call = (ordered != null && !arguments.isEmpty() ? ordered : Calls.unresolved(name, category))
-                .createCall(quantifier, in.span(start), arguments);
-        return order == null || ordered != null || UNORDERED.contains(simpleName)
+        SqlCall call = Calls.unresolved(name, category).createCall(quantifier, in.span(start), arguments);
+        return order == null || UNORDERED.contains(simpleName)
                 ? call
                 : SqlStdOperatorTable.WITHIN_GROUP.createCall(in.span(start), call, order);
     }
@@ -187,6 +175,9 @@ final class FunctionParser {
     }
 
     private SqlNode withinDistinct(SqlCall call, List<SqlNode> keys, SqlParserPos pos) {
+        if (call.getKind() == SqlKind.WITHIN_GROUP) {
+            return SqlStdOperatorTable.WITHIN_GROUP.createCall(pos, withinDistinct(call.operand(0), keys, pos), call.operand(1));
+        }
         String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
         SqlOperator function = OperatorTable.named(name).stream().filter(SqlOperator::isAggregator).findFirst()
                 .orElse(null);
@@ -198,15 +189,13 @@ final class FunctionParser {
             return call;
         }
         List<SqlNode> values = new ArrayList<>(call.getOperandList());
-        SqlNode order = values.getLast() instanceof SqlNodeList ? values.removeLast() : null;
         if (!aggregate.getOperandCountRange().isValidCount(values.size())) {
             throw in.unsupported("WITHIN DISTINCT with these arguments", pos);
         }
         if (aggregate.getKind() == SqlKind.COUNT && values.size() == 1 && ColumnName.isStar(values.getFirst())) {
             values.set(0, SqlLiteral.createExactNumeric("1", pos));
         }
-        SqlCall distinct = WithinDistinct.call(aggregate, values, keys, pos);
-        return order == null ? distinct : SqlStdOperatorTable.WITHIN_GROUP.createCall(pos, distinct, order);
+        return WithinDistinct.call(aggregate, values, keys, pos);
     }
 
     /** Replaces the argument by NULL in the rows that fail {@code condition}. The planner has no filters for window functions. */
