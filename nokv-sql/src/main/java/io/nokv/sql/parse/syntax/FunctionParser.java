@@ -176,7 +176,8 @@ final class FunctionParser {
 
     private SqlNode withinDistinct(SqlCall call, List<SqlNode> keys, SqlParserPos pos) {
         if (call.getKind() == SqlKind.WITHIN_GROUP) {
-            return SqlStdOperatorTable.WITHIN_GROUP.createCall(pos, withinDistinct(call.operand(0), keys, pos), call.operand(1));
+            return SqlStdOperatorTable.WITHIN_GROUP.createCall(pos, withinDistinct(call.operand(0), keys, pos),
+                    call.operand(1));
         }
         String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
         SqlOperator function = OperatorTable.named(name).stream().filter(SqlOperator::isAggregator).findFirst()

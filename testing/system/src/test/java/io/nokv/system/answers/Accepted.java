@@ -34,6 +34,7 @@ final class Accepted {
     /** PostgreSQL computes what is constant when it plans, also for rows that are not there. */
     private static boolean isComputedInVain(Comparison.Difference answers) {
         return answers.postgres().failed() && answers.postgres().state().startsWith("22") && !answers.nokv().failed()
-                && (answers.nokv().rows().isEmpty() || answers.nokv().rows().getFirst().equals("0 changed"));
+                && (answers.nokv().rows().isEmpty()
+                        || List.of("0 changed", "[] returned").contains(answers.nokv().rows().getFirst()));
     }
 }

@@ -50,7 +50,8 @@ final class Queries {
         List<Type> types = types(4);
         int depth = dice.pick(1, 1, 2, 2, 3);
         return dice.oneIn(4)
-                ? Tree.of(ORDERED, with, dice.oneIn(6) ? distinctOn(types, depth) : body(types, Scope.NONE, depth),
+                ? Tree.of(ORDERED, with,
+                        dice.oneIn(6) ? distinctOn(types, depth) : fenced(body(types, Scope.NONE, depth)),
                         order(types))
                 : text(with, query(types, Scope.NONE, depth));
     }
@@ -58,7 +59,7 @@ final class Queries {
     /** Returns a query whose result depends on the order of a subquery or of a WITH query. */
     private Tree overOrdered() {
         List<Type> types = List.of(TEXT, LONG);
-        Tree inner = text(body(types, Scope.NONE, 1), order(types));
+        Tree inner = text(fenced(body(types, Scope.NONE, 1)), order(types));
         Tree outer = text(dice.pick("SELECT * FROM ", "SELECT x2 + 1, UPPER(x1) FROM ",
                 "SELECT x1, ROW_NUMBER() OVER (), LAG(x2) OVER () FROM ",
                 "SELECT STRING_AGG(x1, ','), CAST(ARRAY_AGG(x2) AS VARCHAR) FROM "));
@@ -97,7 +98,12 @@ final class Queries {
 
     /** A query with columns of these types. */
     Tree query(List<Type> types, Scope outer, int depth) {
-        return Tree.of("query" + types, body(types, outer, depth), dice.oneIn(4) ? optional(order(types)) : "");
+        return Tree.of("query" + types, fenced(body(types, outer, depth)), dice.oneIn(4) ? optional(order(types)) : "");
+    }
+
+    /** PostgreSQL 15 drops a sort key that a join makes equal to an earlier one, although grouping sets make them differ again. */
+    private static Tree fenced(Tree body) {
+        return text(new Tree.Fence("SELECT * FROM ("), body, new Tree.Fence(") AS fenced"));
     }
 
     private Tree body(List<Type> types, Scope outer, int depth) {
@@ -201,7 +207,8 @@ final class Queries {
         Tree filtered = text(call,
                 dice.oneIn(4) ? optional(" FILTER (WHERE ", expressions.of(BOOL, scope, 1), ")") : "");
         // The sum of BIGINTs is a NUMERIC in PostgreSQL. A long text could grow past NoKV's limit in REPLACE.
-        return Tree.of(type.name(), call.sql().startsWith("SUM(") ? text("CAST(", filtered, " AS BIGINT)")
+        return Tree.of(type.name(), call.sql().startsWith("SUM(")
+                ? text("CAST(", filtered, " AS BIGINT)")
                 : call.sql().startsWith("STRING_AGG(") ? text("LEFT(", filtered, ", 200)") : filtered);
     }
 
