@@ -83,6 +83,13 @@ class ErrorsReferenceTest {
         assertEquals(expected, reasonsIn("PostgreSQL protocol errors"));
     }
 
+    @Test
+    void everySqlStateOfTheSessionIsListed() throws IOException {
+        Map<String, String> expected = refusals("SqlFailure", "session", "setting", "engine");
+        expected.entrySet().removeAll(reasonsIn("JDBC server errors").entrySet());
+        assertEquals(expected, reasonsIn("Session errors"));
+    }
+
     private Map<String, String> reasonsIn(String section) {
         return page.section(section).map(1, 0, "SQLSTATE", "reason", "when");
     }

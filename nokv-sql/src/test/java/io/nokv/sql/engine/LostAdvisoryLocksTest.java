@@ -1,0 +1,59 @@
+package io.nokv.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.exec.lock.RowLocks;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Sessions whose server has not renewed their advisory locks in time. */
+class LostAdvisoryLocksTest {
+    private static final long LEASE_MILLIS = 6_000;
+
+    private final SqlUnderTest sql = new SqlUnderTest(NamespaceUnderTest.spread(TestStore.KV::open, 2));
+    private SqlSession session;
+    private NokvSqlEngine leader;
+
+    @BeforeEach
+    void passTheGracePeriod() {
+        NamespaceExecutor node = sql.fs.node(sql.fs.spread.leader(RowLocks.leaderKey()));
+        node.rowLocks().connect(node.rowLocks()::serve);
+        sql.fs.clock.passMillis(LEASE_MILLIS);
+        leader = NokvSqlEngine.open(node, sql.ports);
+        session = leader.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester"));
+    }
+
+    @AfterEach
+    void close() {
+        session.close();
+        leader.close();
+        sql.close();
+    }
+
+    @Test
+    void aTransactionThatHasLostItsLockCannotCommit() {
+        sql.update(session, "BEGIN");
+        sql.rows(session, "SELECT pg_advisory_xact_lock(1)");
+        sql.update(session, "INSERT INTO files (path) VALUES ('/unprotected')");
+        sql.fs.clock.passMillis(LEASE_MILLIS);
+        assertEquals("40001", sql.failure(session, "COMMIT").sqlState());
+        assertEquals(List.of(), sql.rows(session, "SELECT path FROM files"));
+    }
+
+    @Test
+    void aSessionThatHasLostItsLockFailsUntilItIsReset() {
+        sql.rows(session, "SELECT pg_advisory_lock(1)");
+        sql.fs.clock.passMillis(LEASE_MILLIS);
+        assertEquals("08006", sql.failure(session, "SELECT 1").sqlState());
+        assertEquals("08006", sql.failure(session, "SELECT pg_advisory_lock(1)").sqlState());
+        sql.update(session, "DISCARD ALL");
+        assertEquals(List.of(List.of(true)), sql.rows(session, "SELECT pg_try_advisory_lock(1)"));
+    }
+}
