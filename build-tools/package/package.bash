@@ -164,7 +164,7 @@ make_debian_package() {
   mv "$tree/usr/lib/nokv/licenses" "$tree/usr/share/doc/nokv/"
   ln -s ../lib/nokv/bin/nokv "$tree/usr/bin/nokv"
   place 644 debian/nokv.service "$tree/usr/lib/systemd/system/nokv.service"
-  place 644 nokv.json "$tree/etc/nokv/nokv.json"
+  place 644 nokv.json "$tree/usr/share/nokv/nokv.json"
   place 644 environment "$tree/etc/nokv/environment"
   place 644 debian/control "$tree/DEBIAN/control"
   place 644 debian/conffiles "$tree/DEBIAN/conffiles"
