@@ -29,6 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -267,12 +270,6 @@ public final class TestCluster implements AutoCloseable {
                 member -> member.hasEntriesBehind() && member.getEntriesBehind() <= 0);
     }
 
-    /** Waits until there is something to say about {@code number}. */
-    Member awaitNote(long number) {
-        return Await.value("a note about node " + number, () -> members().get(number),
-                member -> !member.getNote().isEmpty());
-    }
-
     /** Returns where JDBC clients found it. */
     String stop(int number) {
         ClusterNode node = nodes.remove(number);
@@ -401,12 +398,14 @@ public final class TestCluster implements AutoCloseable {
         return "jdbc=" + gateway.jdbcAddress() + " grpc=" + gateway.grpcAddress();
     }
 
-    /** The node that serves goes first: without a majority it would wait for one until its lease ends. */
+    /** Stops all nodes at once, because each waits up to a second for the connections of those that still run. */
     @Override
     public void close() {
-        while (!nodes.isEmpty()) {
-            stop(nodes.keySet().stream().filter(number -> nodes.get(number).describe().getServes()).findFirst()
-                    .orElseGet(() -> nodes.keySet().iterator().next()));
+        List<ClusterNode> stopping = running();
+        nodes.clear();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            CompletableFuture.allOf(stopping.stream().map(node -> CompletableFuture.runAsync(node::close, threads))
+                    .toArray(CompletableFuture<?>[]::new)).join();
         }
         links.values().forEach(TestLink::close);
         ports.close();
