@@ -215,3 +215,43 @@ CREATE TEMP TABLE s (id serial, v int); INSERT INTO s (v) VALUES (1); ALTER TABL
 !ALTER TABLE t DROP nope
 !ALTER TABLE t RENAME TO manifest
 !ALTER TABLE manifest ALTER path TYPE varchar(3)
+SELECT row_number() OVER (), rank() OVER (), lag(k) OVER (), lead(v) OVER (ORDER BY k ROWS UNBOUNDED PRECEDING) FROM t
+SELECT path, count(*) OVER (ORDER BY mtime RANGE INTERVAL '7 days' PRECEDING) FROM files
+-- Longer jobs.
+WITH ranked AS (SELECT path, row_number() OVER (PARTITION BY xattrs ->> 'user.label' ORDER BY md5(path)) AS n, count(*) OVER (PARTITION BY xattrs ->> 'user.label') AS total FROM files WHERE type = 'FILE') UPDATE files f SET xattrs = xattrs || jsonb_build_object('user.split', CASE WHEN n <= 0.8 * total THEN 'train' ELSE 'val' END) FROM ranked r WHERE r.path = f.path RETURNING f.path, xattrs ->> 'user.split', r.n
+WITH next AS (SELECT path FROM files WHERE type = 'FILE' AND NOT xattrs ? 'user.label' ORDER BY path LIMIT 2), claimed AS (UPDATE files f SET xattrs = '{"user.worker": "w1"}' FROM next WHERE f.path = next.path RETURNING f.path, f.size) INSERT INTO manifest SELECT * FROM claimed ON CONFLICT (path) DO UPDATE SET size = manifest.size + 1 RETURNING *
+WITH old AS (SELECT path, sum(size) OVER (ORDER BY mtime DESC, path) AS kept FROM files WHERE type = 'FILE'), gone AS (DELETE FROM files f USING old WHERE f.path = old.path AND kept > pg_size_bytes('100 kB') RETURNING f.size, old.kept) SELECT count(*), pg_size_pretty(sum(size)), max(kept) FROM gone
+WITH a AS (UPDATE t SET n = 0 WHERE k = 1 RETURNING k), b AS (DELETE FROM t WHERE k = 2 RETURNING k) SELECT 'updated', count(*) FROM a UNION ALL SELECT 'deleted', count(*) FROM b ORDER BY 1 LIMIT (SELECT count(*) + 1 FROM a)
+MERGE INTO manifest m USING (SELECT DISTINCT ON (uid) path, size FROM files WHERE type = 'FILE' ORDER BY uid, path) s ON m.path = s.path WHEN MATCHED AND m.size IS DISTINCT FROM s.size THEN UPDATE SET size = s.size WHEN NOT MATCHED THEN INSERT VALUES (s.path, s.size); TABLE manifest
+MERGE INTO files f USING jsonb_to_recordset('[{"path": "/d/val/img_004.png", "label": "x"}, {"path": "/out/n", "label": "y"}]') AS s(path text, label text) ON f.path = s.path WHEN MATCHED THEN UPDATE SET xattrs['user.label'] = to_jsonb(s.label) WHEN NOT MATCHED THEN INSERT (path, xattrs) VALUES (s.path, jsonb_build_object('user.label', s.label)); SELECT path, xattrs FROM files
+MERGE INTO files f USING unnest(ARRAY['/d/val/img_004.png', '/out/n'], ARRAY[1, 2]) s(p, n) ON f.path = s.p WHEN MATCHED THEN UPDATE SET size = n, mtime = '2026-03-01' WHEN NOT MATCHED THEN INSERT (path, size, mtime, uid) VALUES (p, n, '2026-03-02', DEFAULT); SELECT path, size, mtime FROM files WHERE type = 'FILE'
+MERGE INTO t USING (SELECT * FROM t WHERE k > 1) s ON s.k = t.k AND s.n > 20 WHEN MATCHED THEN UPDATE SET v = NULL WHEN NOT MATCHED BY SOURCE AND k = 1 THEN DO NOTHING WHEN NOT MATCHED BY SOURCE THEN UPDATE SET n = -n WHEN NOT MATCHED THEN DO NOTHING RETURNING s.k, t.*
+SELECT coalesce(xattrs ->> 'user.label', '(none)') AS label, count(*) FILTER (WHERE path LIKE '%/train/%') AS train, count(*) FILTER (WHERE path LIKE '%/val/%') AS val FROM files GROUP BY CUBE (1) ORDER BY 2, 3, 1
+SELECT a.name, b.name FROM files a JOIN files b ON split_part(a.name, '.', 2) = split_part(b.name, '.', 2) AND a.path LIKE '/d/val/%' AND b.path LIKE '/d/train/%' AND abs(a.size - b.size) < 1500
+SELECT path FROM files f, (SELECT avg(size) AS mean, stddev(size) AS sd FROM files) s WHERE abs(size - mean) > 1.4 * sd
+SELECT path FROM files WHERE size > (SELECT percentile_cont(0.9) WITHIN GROUP (ORDER BY size) FROM files)
+SELECT uid, jsonb_object_agg(coalesce(extension, ''), n) FROM (SELECT uid, extension, count(*) AS n FROM files GROUP BY 1, 2) s GROUP BY uid
+SELECT string_agg(format('%s %s', md5(name), path), E'\n' ORDER BY path COLLATE "C") FROM files GROUP BY uid HAVING bool_and(size < 22000)
+SELECT array_agg(path ORDER BY path) FROM (SELECT path, (row_number() OVER (ORDER BY path) - 1) / 10 AS batch FROM files) s GROUP BY batch ORDER BY batch
+SELECT name FROM files ORDER BY nullif(regexp_replace(name, '\D', '', 'g'), '')::int DESC NULLS LAST, name LIMIT 30
+SELECT uid, sum(size), sum(size) - lag(sum(size)) OVER (ORDER BY uid), round(100 * (sum(size) / lag(sum(size)) OVER (ORDER BY uid) - 1), 1) FROM files GROUP BY uid
+SELECT CASE WHEN size < 1024 THEN 'tiny' WHEN size < 10240 THEN 'small' ELSE 'large' END AS class, count(*) FROM files GROUP BY class ORDER BY min(size)
+SELECT uid FROM files WHERE extension = 'jpg' INTERSECT ALL SELECT gid FROM files EXCEPT ALL SELECT 1
+SELECT * FROM (SELECT count(*) AS n FROM files) a, (SELECT count(*) AS n FROM t) b
+SELECT k, ARRAY(SELECT name FROM files WHERE uid = k ORDER BY size LIMIT 2), (SELECT json_agg(size ORDER BY size) FROM files WHERE uid = k + 1) FROM t
+SELECT to_char(mtime, 'Dy HH24') AS slot, count(DISTINCT mtime::date), min(mtime)::time FROM files WHERE type = 'FILE' GROUP BY slot
+SELECT DATE '2026-03-01' - mtime::date AS days, (TIMESTAMPTZ '2026-03-01' - mtime) > INTERVAL '6 weeks', mtime - uid * INTERVAL '1 hour' FROM files WHERE type = 'FILE'
+SELECT sum(size) / count(*), sum(size)::float / 1e9, max(size) / 3.0, avg(uid)::int, sum(uid) % 5, -min(size) FROM files
+SELECT k, count(*) FROM t LEFT JOIN LATERAL jsonb_each(jsonb_build_object('v', v)) e ON e.value <> 'null' GROUP BY k
+SELECT t.k, max(t.n), n + 1, row_number() OVER (ORDER BY v) FROM t JOIN manifest ON true GROUP BY t.k ORDER BY k
+SELECT path AS size, count(*) FROM files GROUP BY path ORDER BY size
+SELECT DISTINCT uid FROM files ORDER BY uid DESC LIMIT (SELECT NULL::int) OFFSET (SELECT 1)
+SELECT uid FROM files UNION SELECT k + 10 FROM t ORDER BY 1 DESC LIMIT (SELECT count(*) FROM t)
+SELECT (SELECT name FROM files ORDER BY size DESC, name LIMIT 1 OFFSET (SELECT count(*) / 2 FROM files))
+UPDATE t SET (v, n) = (SELECT name, size FROM files WHERE uid = k + 1 ORDER BY size DESC LIMIT 1); TABLE t
+UPDATE t SET k = k + 10, n = k WHERE v IS NOT NULL RETURNING k, n
+UPDATE files SET mtime = date_trunc('day', mtime), size = size / 2 WHERE path IN (SELECT path FROM manifest) RETURNING mtime, size
+CREATE TEMP TABLE "Split" ("Path" text, "order" int); INSERT INTO "Split" VALUES ('a', 1); ALTER TABLE "Split" ADD "group" int DEFAULT 2; SELECT "Path", "order", "group" FROM "Split"
+CREATE TEMP TABLE u (a text[], b jsonb, c numeric(5, 2), d timestamp, e timestamptz, f real, g date, h interval, i bytea, j smallint, k varchar(3)); INSERT INTO u VALUES ('{x}', '{}', 1.5, '2026-01-02 03:04', '2026-01-02 03:04', 0.1, '2026-01-02', '1 mon 1 day', 'a', 1, 'abc'); ALTER TABLE u ADD z int; CREATE TEMP TABLE w (LIKE u); WITH moved AS (DELETE FROM u RETURNING *) INSERT INTO w TABLE moved; TABLE w; UPDATE t SET n = 1 FROM w WHERE t.k = 1 RETURNING a, b, c, d, e, f, g, h, i, j, w.k, z
+CREATE TEMP TABLE u AS SELECT path, size FROM files WITH NO DATA; INSERT INTO u SELECT path, size FROM files TABLESAMPLE SYSTEM (100); SELECT count(*) FROM u
+CREATE TEMP TABLE u (LIKE manifest INCLUDING ALL); SAVEPOINT a; ALTER TABLE u RENAME TO w; ROLLBACK TO a; INSERT INTO u TABLE manifest

@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
@@ -22,41 +21,78 @@ import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorNamespace;
 import org.apache.calcite.sql.validate.SqlValidatorTable;
 import org.apache.calcite.sql.validate.SqlValidatorUtil;
+import org.apache.calcite.util.Litmus;
 import org.jspecify.annotations.Nullable;
 
-/** The columns that may be used without being grouped, because GROUP BY has the primary key of their table. Object mappers rely on this. */
+/**
+ * The columns that may be used without being grouped, because GROUP BY has the primary key of their table. Object mappers rely on this. It adds only
+ * columns whose use would otherwise be an error.
+ */
 final class GroupedKeys {
-    private GroupedKeys() {}
+    private static final Set<SqlKind> GROUPING_SETS = Set.of(SqlKind.ROLLUP, SqlKind.CUBE, SqlKind.GROUPING_SETS,
+            SqlKind.GROUP_BY_DISTINCT, SqlKind.ROW);
+
+    private final SqlValidatorNamespace table;
+    private final String alias;
+    private final List<SqlNode> keys;
+
+    private GroupedKeys(SqlValidatorNamespace table, List<SqlNode> keys) {
+        this.table = table;
+        this.alias = SqlValidatorUtil.alias(Objects.requireNonNull(table.getEnclosingNode()), 0);
+        this.keys = keys;
+    }
 
     /** Adds such columns to a plain GROUP BY. Requires that FROM is validated. */
     static void addDependents(SqlSelect select, SqlValidatorImpl validator) {
         SqlNodeList group = select.getGroup();
         if (group == null || !(validator.getWhereScope(select) instanceof SelectScope scope)
-                || group.stream().anyMatch(key -> key
-                        .isA(Set.of(SqlKind.ROLLUP, SqlKind.CUBE, SqlKind.GROUPING_SETS, SqlKind.GROUP_BY_DISTINCT)))) {
+                || group.stream().anyMatch(key -> key.isA(GROUPING_SETS))) {
             return;
         }
+        List<SqlNode> keys = group.stream().map(key -> resolved(key, select)).toList();
         for (SqlValidatorNamespace child : scope.getChildren()) {
-            String alias = SqlValidatorUtil.alias(Objects.requireNonNull(child.getEnclosingNode()), 0);
-            Set<String> grouped = new HashSet<>();
-            group.stream().map(key -> key instanceof SqlNumericLiteral position ? item(select, position) : key)
-                    .filter(SqlIdentifier.class::isInstance).forEach(key -> addColumns(key, alias, child, grouped));
-            List<String> key = primaryKey(child.getTable());
-            if (!key.isEmpty() && grouped.containsAll(key)) {
-                Set<String> used = new LinkedHashSet<>();
-                Stream.of(select.getSelectList(), select.getHaving(), select.getOrderList())
-                        .forEach(clause -> addColumns(clause, alias, child, used));
-                used.removeAll(grouped);
-                used.forEach(column -> group.add(new SqlIdentifier(List.of(alias, column), group.getParserPosition())));
-            }
+            GroupedKeys table = new GroupedKeys(child, keys);
+            table.dependents(select).forEach(
+                    column -> group.add(new SqlIdentifier(List.of(table.alias, column), group.getParserPosition())));
         }
     }
 
-    private static SqlNode item(SqlSelect select, SqlNumericLiteral position) {
-        int index = position.getValueAs(BigDecimal.class).intValue() - 1;
-        return index >= 0 && index < select.getSelectList().size()
-                ? SqlUtil.stripAs(select.getSelectList().get(index))
-                : position;
+    /** Returns the expression of the select list that a position or an output name stands for, or else the key itself. */
+    private static SqlNode resolved(SqlNode key, SqlSelect select) {
+        SqlNodeList items = select.getSelectList();
+        for (int i = 0; i < items.size(); i++) {
+            if (key instanceof SqlNumericLiteral position
+                    ? position.getValueAs(BigDecimal.class).intValue() == i + 1
+                    : key instanceof SqlIdentifier name && name.isSimple() && isNamed(items.get(i), name)) {
+                return SqlUtil.stripAs(items.get(i));
+            }
+        }
+        return key;
+    }
+
+    private static boolean isNamed(SqlNode item, SqlIdentifier name) {
+        return item instanceof SqlCall as && as.getKind() == SqlKind.AS
+                && as.operand(1).toString().equalsIgnoreCase(name.getSimple());
+    }
+
+    private Set<String> dependents(SqlSelect select) {
+        Set<String> grouped = new HashSet<>();
+        keys.stream().filter(SqlIdentifier.class::isInstance).forEach(key -> addColumns(key, null, grouped));
+        Set<String> used = new LinkedHashSet<>();
+        List<String> key = primaryKey(table.getTable());
+        if (key.isEmpty() || !grouped.containsAll(key)) {
+            return used;
+        }
+        addColumns(select.getSelectList(), null, used);
+        addColumns(select.getHaving(), select, used);
+        addColumns(select.getOrderList(), select, used);
+        used.removeAll(grouped);
+        // Without the mount, a key is unique only if the statement reads one mount.
+        Set<String> all = new HashSet<>(used);
+        addColumns(select.getWhere(), null, all);
+        addColumns(select.getFrom(), null, all);
+        boolean isBuiltIn = Objects.requireNonNull(table.getTable()).unwrap(Catalog.CatalogTable.class) != null;
+        return isBuiltIn && all.contains("mount") && !grouped.contains("mount") ? Set.of() : used;
     }
 
     /** The key of a table in the session's mount does not need the mount. */
@@ -72,21 +108,33 @@ final class GroupedKeys {
                         builtIn.table().columns().subList(builtIn.isOfSession() ? 1 : 0, builtIn.table().keyColumns()));
     }
 
-    /** Adds the columns of a table that an expression uses outside aggregates. */
-    private static void addColumns(@Nullable SqlNode node, String alias, SqlValidatorNamespace table,
-            Set<String> into) {
+    /**
+     * Adds the table's columns that an expression uses outside aggregates, subqueries and grouped expressions.
+     *
+     * @param outputs the query whose output names hide columns; null for none
+     */
+    private void addColumns(@Nullable SqlNode node, @Nullable SqlSelect outputs, Set<String> into) {
         switch (node) {
             case SqlIdentifier name when name.names.size() == 1
-                    || name.names.get(name.names.size() - 2).equalsIgnoreCase(alias) ->
+                    ? outputs == null || name.isStar()
+                            || outputs.getSelectList().stream().noneMatch(item -> isNamed(item, name))
+                    : name.names.get(name.names.size() - 2).equalsIgnoreCase(alias) ->
                 table.getRowType().getFieldNames().stream()
                         .filter(column -> name.isStar() || column.equalsIgnoreCase(name.names.getLast()))
                         .forEach(into::add);
-            case SqlNodeList list -> list.forEach(item -> addColumns(item, alias, table, into));
-            case SqlCall call when !OperatorTable.isAggregate(call.getOperator()) ->
-                call.getOperandList().forEach(operand -> addColumns(operand, alias, table, into));
+            case SqlNodeList list -> list.forEach(item -> addColumns(item, outputs, into));
+            case SqlCall as when as.getKind() == SqlKind.AS -> addColumns(as.operand(0), outputs, into);
+            case SqlCall call when !isGrouped(call) ->
+                call.getOperandList().forEach(operand -> addColumns(operand, outputs, into));
             case null, default -> {
                 // It uses no column of the table.
             }
         }
+    }
+
+    private boolean isGrouped(SqlCall call) {
+        return OperatorTable.isAggregate(call.getOperator()) || call.getOperator().isAggregator()
+                || call.isA(SqlKind.QUERY) || call.isA(Set.of(SqlKind.FILTER, SqlKind.WITHIN_GROUP))
+                || keys.stream().anyMatch(key -> key.equalsDeep(call, Litmus.IGNORE));
     }
 }

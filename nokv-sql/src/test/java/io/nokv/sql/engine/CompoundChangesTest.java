@@ -183,4 +183,15 @@ final class CompoundChangesTest {
         assertEquals(List.of("151|850"), sql.lines("SELECT min(n), max(n) FROM (SELECT nextval('s_id_seq') AS n,"
                 + " repeat('x', 100000) || i AS wide FROM generate_series(1, 700) i ORDER BY 2, 1 OFFSET 0) s WHERE wide > ''"));
     }
+
+    @Test
+    void aPathDeterminesTheOtherColumnsOnlyWithinOneMount() {
+        sql.update("INSERT INTO mounts (mount) VALUES ('other')");
+        sql.update("INSERT INTO files (mount, path, size) VALUES ('other', '/a/x', 7)");
+        String both = " FROM files WHERE mount IN ('m', 'other') AND name = 'x' GROUP BY path";
+        assertEquals(List.of("8|1"),
+                sql.lines("SELECT sum(size) AS size, count(*) FILTER (WHERE size > 1)" + both + " ORDER BY size"));
+        assertEquals("42803", sql.state("SELECT size" + both));
+        assertEquals(List.of("1", "7"), sql.lines("SELECT size" + both + ", mount ORDER BY 1"));
+    }
 }
