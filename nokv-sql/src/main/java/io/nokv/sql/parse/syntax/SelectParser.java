@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.sql.SqlByRewriter;
 import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
@@ -92,6 +93,10 @@ final class SelectParser {
     }
 
     private SqlNode item() {
+        // postgres_fdw asks for the cost of reading ctid before it decides to send a whole UPDATE or DELETE instead.
+        if (in.isOnlyPlanned() && in.isAhead("CTID", "FROM")) {
+            return SqlLiteral.createNull(in.next().position());
+        }
         SqlNode item = in.is("*") ? SqlIdentifier.star(in.next().position()) : expressions.selectItem();
         if (item instanceof SqlIdentifier star && star.isStar()) {
             return modified(star);

@@ -140,6 +140,9 @@ public final class StatementParser {
             case "GRANT", "REVOKE" -> new UserStatementParser(in).privileges();
             case "EXPLAIN" -> {
                 ExplainOptions options = new ExplainParser(in).options();
+                if (!options.analyze()) {
+                    in.setOnlyPlanned();
+                }
                 UnsupportedStatements.reject(in);
                 if (in.is("EXECUTE") || in.is("DECLARE")) {
                     throw in.unsupported("EXPLAIN " + in.key());

@@ -32,6 +32,7 @@ final class TokenStream {
     private int depth;
     private boolean secret;
     private boolean inChange;
+    private boolean onlyPlanned;
     private boolean followsString;
     private final BitSet parameters = new BitSet();
     private boolean numbered;
@@ -119,6 +120,15 @@ final class TokenStream {
     /** Sets whether the tokens belong to a change, where the word RETURNING is reserved. */
     void setInChange(boolean inside) {
         inChange = inside;
+    }
+
+    /** Notes that the statement is explained without being run. */
+    void setOnlyPlanned() {
+        onlyPlanned = true;
+    }
+
+    boolean isOnlyPlanned() {
+        return onlyPlanned;
     }
 
     boolean isInChange() {

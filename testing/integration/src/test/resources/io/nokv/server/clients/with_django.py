@@ -6,6 +6,7 @@ from steps import *
 
 settings.configure(USE_TZ=True, TIME_ZONE="UTC", DATABASES={"default": {
     "ENGINE": "django.db.backends.postgresql",
+    "OPTIONS": {"options": "-c nokv.dialect=postgresql"},
     **{key: os.environ["PG" + name] for key, name in (
         ("NAME", "DATABASE"), ("USER", "USER"), ("PASSWORD", "PASSWORD"), ("HOST", "HOST"), ("PORT", "PORT"))}}})
 django.setup()
