@@ -37,7 +37,7 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "compareAndSetQuota");
     }
 
-    default LockManager rowLocks() {
+    default AdvisoryLockSource rowLocks() {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support advisory locks");
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Actor;
+import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ClusterCopy;
@@ -16,7 +17,6 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.LockManager;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
@@ -145,7 +145,7 @@ final class GuardedNamespace implements LocalNamespace {
     }
 
     @Override
-    public LockManager rowLocks() {
+    public AdvisoryLockSource rowLocks() {
         return (mount, session) -> {
             rights.requireRead(mount);
             return all.rowLocks().advisoryLocks(mount, session);

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.forward;
 
 import io.nokv.base.port.Entropy;
+import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.ColumnIndexes;
@@ -15,7 +16,6 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.LockManager;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
@@ -147,7 +147,7 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
-    public LockManager rowLocks() {
+    public AdvisoryLockSource rowLocks() {
         return executor.get().rowLocks();
     }
 

@@ -4,8 +4,8 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.TimeLimit;
+import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.AdvisoryLocks;
-import io.nokv.fsmeta.api.LockManager;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * The row and advisory locks as one executor uses them. A single server has the table itself. In a distributed store one leader has it, and this class renews the
  * leases of the local owners and restores their locks at a new leader. Thread-safe.
  */
-public final class RowLocks implements LockManager {
+public final class RowLocks implements AdvisoryLockSource {
     private static final long RENEW_NANOS = 250_000_000L;
     /** The time limit for calls whose failure the statement survives. */
     private static final long OPTIONAL_CALL_NANOS = 1_000_000_000L;
