@@ -3,6 +3,7 @@ package io.nokv.fsmeta.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -20,6 +21,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -37,12 +39,12 @@ class AccessControlTest {
             "readUnsynced",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
             "withoutTrash", "hasRegions", "storedViews", "contents", "columnIndexes", "prepare", "release", "restartAt",
-            "holdsRowLocks", "hasChangedPath", "requireReadAccess");
+            "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath", "requireReadAccess");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);
 
-    private final NamespaceUnderTest t = NamespaceUnderTest.open();
+    private final NamespaceUnderTest t = NamespaceUnderTest.open(TestStore.KV::open);
     private final AccessControl access = new AccessControl(t.namespace(), true);
 
     @BeforeEach
@@ -131,7 +133,11 @@ class AccessControlTest {
         LocalNamespace seen = access.as(user);
         Map<String, String> all = refusals(LocalNamespace.class, seen);
         refusals(StoredViews.class, seen.storedViews()).forEach((name, why) -> all.put("views." + name, why));
+        refusals(AdvisoryLockSource.class, seen.rowLocks()).forEach((name, why) -> all.put("locks." + name, why));
         try (NamespaceView view = seen.view(0); NamespaceTxn txn = seen.begin()) {
+            try (NamespaceView frozen = txn.frozenView()) {
+                refusals(NamespaceView.class, frozen).forEach((name, why) -> all.put("txn.frozenView." + name, why));
+            }
             refusals(NamespaceView.class, view).forEach((name, why) -> all.put("view." + name, why));
             refusals(NamespaceTxn.class, txn).forEach((name, why) -> all.put("txn." + name, why));
             refusals(NamespaceView.class, view.withoutTrash())
@@ -174,6 +180,7 @@ class AccessControlTest {
     void whoIsNoUserGetsNothing() throws ReflectiveOperationException {
         for (String nobody : List.of("", "gone")) {
             Map<String, String> refusals = refusals(LocalNamespace.class, access.as(nobody));
+            refusals.putAll(refusals(AdvisoryLockSource.class, access.as(nobody).rowLocks()));
             refusals.values().removeIf(Reason.NOT_AUTHENTICATED.name()::equals);
             assertEquals(Map.of(), refusals);
         }

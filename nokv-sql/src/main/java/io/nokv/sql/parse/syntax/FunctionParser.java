@@ -118,6 +118,11 @@ final class FunctionParser {
             throw in.unsupported("the SQL/JSON syntax of " + simpleName.toUpperCase(Locale.ROOT));
         }
         in.expect(")");
+        if (order == null && simpleName.equals("string_agg") && quantifier != null
+                && quantifier.getValue() == SqlSelectKeyword.DISTINCT) {
+            // PostgreSQL removes the duplicates by sorting, and users rely on the order.
+            order = SqlNodeList.of(Trees.copy(arguments.getFirst()));
+        }
         SqlCall call = Calls.unresolved(name, category).createCall(quantifier, in.span(start), arguments);
         return order == null || UNORDERED.contains(simpleName)
                 ? call
