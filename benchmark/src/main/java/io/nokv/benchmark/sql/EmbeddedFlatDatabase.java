@@ -4,12 +4,13 @@ import io.nokv.jdbc.NokvDriver;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
-import io.nokv.server.supervisor.ClientServers;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.Properties;
 
 /** The flat tree in the release that this class's loader provides. */
@@ -45,10 +46,27 @@ final class EmbeddedFlatDatabase implements FlatDatabase {
 
     @Override
     public Connection connectOverNetwork() throws SQLException {
-        // The server ends with the process.
-        ClientServers servers = ClientServers.start(lease.database(),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0), null);
-        return new NokvDriver().connect("jdbc:nokv://" + servers.jdbcAddress() + "/default", new Properties());
+        try {
+            Method start = Arrays.stream(clientServers().getMethods())
+                    .filter(method -> method.getName().equals("start") && method.getParameterCount() == 3).findFirst()
+                    .orElseThrow();
+            // The server ends with the process.
+            Object servers = start.invoke(null, lease.database(),
+                    NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0), null);
+            Object address = servers.getClass().getMethod("jdbcAddress").invoke(servers);
+            return new NokvDriver().connect("jdbc:nokv://" + address + "/default", new Properties());
+        } catch (ReflectiveOperationException e) {
+            throw new SQLException("cannot open the ports of this release", e);
+        }
+    }
+
+    /** Releases before 0.4.0 have the class in another package. */
+    private static Class<?> clientServers() throws ClassNotFoundException {
+        try {
+            return Class.forName("io.nokv.server.supervisor.ClientServers");
+        } catch (ClassNotFoundException _) {
+            return Class.forName("io.nokv.server.standalone.ClientServers");
+        }
     }
 
     @Override
