@@ -5,7 +5,7 @@ import io.nokv.base.error.NokvException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a store knows of its commits: their annotations, their keys and the topics that they announced. Thread-safe. */
+/** The past commits of a store: their annotations, their keys and the topics that they announced. Thread-safe. */
 public interface CommitLog {
     /** Calls {@code observer} for every later commit with an annotation, in version order, after it became durable. A store with {@link Peers} does not. */
     void observe(CommitObserver observer);
@@ -35,7 +35,7 @@ public interface CommitLog {
 
     /**
      * The keys from {@code from} (inclusive) to {@code to} (exclusive) that were written or deleted above {@code after}, up to {@code last},
-     * which {@link TxnRunner#readVersion} must have reached; close them. What has long not changed is not read, as far as the store can tell. Null when
+     * which {@link TxnRunner#readVersion} must have reached; close them. Data that is older is not read, as far as the store can tell. Null when
      * it cannot tell at all.
      */
     default @Nullable ChangedKeys changedKeys(byte[] from, byte[] to, long after, long last) {

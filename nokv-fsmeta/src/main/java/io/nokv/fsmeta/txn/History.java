@@ -27,7 +27,7 @@ public interface History {
         return safePoint();
     }
 
-    /** Who holds the safe point back, the oldest version first. */
+    /** Returns the holds on the safe point, the oldest version first. */
     default List<Hold> holds() {
         return List.of();
     }

@@ -4,7 +4,7 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a process needs in addition when other processes run transactions on the same store. Thread-safe. */
+/** The additional operations that a process needs when other processes run transactions on the same store. Thread-safe. */
 public interface Peers extends Leadership {
     /** A request for {@code count} consecutive numbers, at least {@code floor}, from the counter of {@code key}. */
     @SuppressWarnings("ArrayRecordComponent")
