@@ -6,6 +6,7 @@ import io.nokv.sql.exec.RowKey;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -348,18 +349,26 @@ public final class Accumulators {
         };
     }
 
-    /** LISTAGG. */
-    public static Supplier<Accumulator> joined() {
+    /** LISTAGG. A {@code binary} result is collected as one character for each byte. */
+    public static Supplier<Accumulator> joined(boolean binary) {
         return () -> new Accumulator() {
             private StringBuilder text;
 
             @Override
             public void add(Object[] arguments, MemoryBudget budget) {
-                String next = (String) arguments[0];
-                String separator = text == null ? "" : arguments.length > 1 ? (String) arguments[1] : ",";
+                String next = characters(arguments[0]);
+                String separator = text == null ? "" : arguments.length > 1 ? characters(arguments[1]) : ",";
                 budget.charge(2 * (textBytes(separator) + textBytes(next)));
                 text = text == null ? new StringBuilder() : text;
                 text.append(separator).append(next);
+            }
+
+            private String characters(Object value) {
+                if (value instanceof byte[] != binary && value != null) {
+                    throw SqlState.DATATYPE_MISMATCH
+                            .failure("the value and the separator must both be text or both be bytea");
+                }
+                return value instanceof byte[] bytes ? new String(bytes, StandardCharsets.ISO_8859_1) : (String) value;
             }
 
             private static long textBytes(String part) {
@@ -374,7 +383,9 @@ public final class Accumulators {
 
             @Override
             public Object result() {
-                return text == null ? null : text.toString();
+                return text == null
+                        ? null
+                        : binary ? text.toString().getBytes(StandardCharsets.ISO_8859_1) : text.toString();
             }
         };
     }

@@ -239,6 +239,10 @@ public final class AggregateLowering {
     static Supplier<Accumulator> function(SqlKind kind, String name, RelDataType type) {
         boolean interval = NamedType.idOf(type) == Column.Type.INTERVAL;
         boolean exact = type.getSqlTypeName() == SqlTypeName.DECIMAL;
+        boolean binary = SqlTypeUtil.isBinary(type);
+        if (binary && (kind == SqlKind.BIT_AND || kind == SqlKind.BIT_OR || kind == SqlKind.BIT_XOR)) {
+            throw SqlState.UNDEFINED_FUNCTION.failure("function " + kind.lowerName + "(bytea) does not exist");
+        }
         return switch (kind) {
             case COUNT -> Accumulators.count();
             case SUM -> interval ? () -> new IntervalSum(false) : Accumulators.sum(null, exact);
@@ -252,7 +256,7 @@ public final class AggregateLowering {
             case VAR_SAMP -> moments(exact, true, true, false);
             case ANY_VALUE, FIRST_VALUE -> Accumulators.first();
             case SINGLE_VALUE -> Accumulators.singleValue();
-            case LISTAGG -> Accumulators.joined();
+            case LISTAGG -> Accumulators.joined(binary);
             case BIT_AND -> Accumulators.bits(0);
             case BIT_OR -> Accumulators.bits(1);
             case BIT_XOR -> Accumulators.bits(2);

@@ -48,6 +48,18 @@ class SessionCommandsTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    void tablesAreLockedOnlyInModesThatBlockNobody(Protocol protocol) throws SQLException {
+        try (Connection c = protocol.connect(SERVER, "ada")) {
+            assertEquals("25P01", run(c, "LOCK files IN ACCESS SHARE MODE"));
+            assertEquals("0A000", run(c, "LOCK TABLE files"));
+            execute(c, "BEGIN", "LOCK TABLE nokv.files, ONLY entries IN ROW EXCLUSIVE MODE NOWAIT");
+            assertEquals("42P01", run(c, "LOCK TABLE folders IN ACCESS SHARE MODE"));
+            execute(c, "ROLLBACK");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
     void theDriverSetsSavepoints(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
             assertThrows(SQLException.class, c::setSavepoint);
