@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.calcite.avatica.AvaticaConnection;
 import org.apache.calcite.avatica.UnregisteredDriver;
 
-/** What a connection of this driver refuses: calls, large objects, client information, sharding. */
+/** The features that a connection of this driver rejects: calls, large objects, client information, sharding. */
 abstract class RefusingConnection extends AvaticaConnection {
     RefusingConnection(UnregisteredDriver driver, NokvFactory factory, String url, Properties info)
             throws SQLException {

@@ -142,7 +142,7 @@ final class StreamWatch implements Watch {
                     return false;
                 }
             } else if (delivery.from() != line) {
-                // Of a line that was given up.
+                // The delivery belongs to an abandoned stream.
             } else if (delivery instanceof Delivery.Message message) {
                 WatchSubtreeResponse response = message.response;
                 losses = 0;

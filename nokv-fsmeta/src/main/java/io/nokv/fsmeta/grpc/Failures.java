@@ -22,7 +22,7 @@ final class Failures {
     }
 
     /**
-     * What the client gets.
+     * The error that the client receives.
      *
      * @param step the index of the failed step of a transaction, or -1
      */

@@ -285,7 +285,7 @@ public final class TableScan implements Fragment.Scan {
         private final Iterator<String> mounts;
         private final MountReader reader;
         private String mount;
-        /** Of the current mount; null between mounts. */
+        /** The source of the current mount; null between mounts. */
         Source source;
         /** Null once the scan is divided, or if it may not be. */
         private Consumer<List<Operator>> whenLong;

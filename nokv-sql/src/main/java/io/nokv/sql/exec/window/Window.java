@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * Window functions over rows that fit into the statement's memory. It returns the rows in the order of its input, with the results after their fields.
  */
 public final class Window implements Operator {
-    /** What a function is. */
+    /** The kind of a window function. */
     public enum Function {
         ROW_NUMBER, RANK, DENSE_RANK, PERCENT_RANK, CUME_DIST, NTILE, LAG, LEAD, FIRST_VALUE, LAST_VALUE, NTH_VALUE,
         AGGREGATE

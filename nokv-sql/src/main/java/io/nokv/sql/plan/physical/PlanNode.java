@@ -25,7 +25,7 @@ import org.apache.calcite.rel.type.RelDataType;
 public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType type, double rows,
         RowOrdering ordering,
         Operator operator) {
-    /** Of a node whose inputs are the candidate and the fallback of an {@link AccessChoice}. */
+    /** The name of a node whose inputs are the candidate and the fallback of an {@link AccessChoice}. */
     private static final String CHOICE = "AccessChoice";
     static final String TREE_WALK = "TreeWalk";
     static final String INDEX_SCAN = "IndexScan";
