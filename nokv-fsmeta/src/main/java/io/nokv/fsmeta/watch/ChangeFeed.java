@@ -536,7 +536,7 @@ final class ChangeFeed {
         }
     }
 
-    /** Of the last commit that every joined subscription has. A reader of a subscription must call it within {@link #guarded}. */
+    /** Returns the version of the last commit that every joined subscription has received. A reader of a subscription must call it within {@link #guarded}. */
     long newest() {
         return newest;
     }

@@ -1,9 +1,9 @@
 /**
  * The change feed of directories. Changes leave their events as the annotation of their transaction
  * ({@link io.nokv.fsmeta.watch.FeedEvents}), which the store keeps for its retention.
- * {@code ChangeFeed} hears of every commit in version order, has the last ones in a bounded ring, and
- * hands the events of a directory to those who watch it ({@code Subscription}). Who resumes further back
- * than the ring reads the store first, so it makes no difference whether the process is still the same.
+ * {@code ChangeFeed} receives every commit in version order, keeps the last ones in a bounded ring, and
+ * passes the events of a directory to each {@code Subscription} of it. A subscription that resumes before
+ * the start of the ring reads the store first, so a cursor stays valid across a restart.
  *
  * <p>Every event has a cursor: its place in the commit, counted so that the last one has the commit's version. A commit takes
  * as many versions as it has events, so cursors grow from event to event, none is there twice, and the version of any answer

@@ -283,7 +283,7 @@ final class RegionalLocks implements LockService {
         }
     }
 
-    /** Renews the locks at the root. Of the owners of row locks, it returns those that have lost one. */
+    /** Renews the locks at the root, and returns the owners that have lost a row lock. */
     @Override
     public List<Long> renew(Map<Long, Integer> counts) {
         Map<Long, Integer> atRoot = new LinkedHashMap<>(counts);
