@@ -54,6 +54,12 @@ public class RegionEngine implements Engine {
         return layout.cursor(engine, family, range, snapshot);
     }
 
+    /** Row versions have the same keys in the node's engine, which skips the tables with only older ones. */
+    @Override
+    public Cursor cursorOfTails(Family family, Range range, long mostTail) {
+        return family == Family.WRITE ? engine.cursorOfTails(family, range, mostTail) : cursor(family, range, null);
+    }
+
     @Override
     public WriteTicket submit(WriteBatch batch) {
         throw new UnsupportedOperationException(

@@ -448,6 +448,12 @@ public final class ReplicatedEngine extends RegionEngine {
         return super.cursor(family, range, snapshot);
     }
 
+    @Override
+    public Cursor cursorOfTails(Family family, Range range, long mostTail) {
+        awaitApplied(pending.newestIn(family, range));
+        return super.cursorOfTails(family, range, mostTail);
+    }
+
     private void awaitApplied(long number) {
         InFlight wanted = null;
         guard.lock();
