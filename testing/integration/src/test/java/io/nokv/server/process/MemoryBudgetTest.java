@@ -245,14 +245,19 @@ class MemoryBudgetTest {
     void preparedStatementsAreLimited(String protocol) throws Exception {
         Connection connection = connect(protocol);
         String padding = "x".repeat(900_000);
-        assertFirstSucceedsAndLastFails(run(Tier.size(12, 300), 1, i -> {
+        List<String> states = run(Tier.size(12, 300), 1, i -> {
             String sql = "SELECT length('" + padding + i + "')";
             if (protocol.equals(JDBC)) {
                 connection.prepareStatement(sql);
             } else {
                 execute(connection, "PREPARE s" + i + " AS " + sql);
             }
-        }));
+        });
+        // The plan cache shares the pool, and its evictions can make room for a statement after a rejected one.
+        assertEquals(OK, states.getFirst(), states::toString);
+        assertTrue(states.contains(OUT_OF_MEMORY), states::toString);
+        assertTrue(gauge("session") >= 4L * padding.length() * Collections.frequency(states, OK),
+                () -> "an accepted statement is not charged: " + states);
     }
 
     @Test
