@@ -49,7 +49,7 @@ final class InsertRewriter {
 
     ChangeRewriter.Rewritten rewrite(SqlInsert insert, ChangeClauses.@Nullable OnConflict clause) {
         SqlNode source = insert.getSource();
-        List<TableColumn> written = target.inserted(insert.getTargetColumnList());
+        List<TableColumn> written = target.inserted(columnList(insert));
         if (insert.getTargetColumnList() == null && target.temporary() != null) {
             // As in PostgreSQL, the last columns may be omitted.
             written = written.subList(0, Math.min(written.size(), width(source)));
@@ -87,6 +87,15 @@ final class InsertRewriter {
         return new ChangeRewriter.Rewritten(rewriter.apply(clause != null && conflict != null && updates
                 ? withExisting(query, columns, conflict, clause)
                 : query), change, null);
+    }
+
+    /** Returns the listed columns, or null for all. DEFAULT VALUES lists only {@code mount}, because the server computes some columns of a built-in table. */
+    private @Nullable SqlNodeList columnList(SqlInsert insert) {
+        boolean onlyDefaults = insert.getTargetColumnList() == null && target.table() != null
+                && insert.getSource() instanceof SqlCall values && values.getKind() == SqlKind.VALUES
+                && values.operand(0) instanceof SqlCall row && row.operandCount() == 1
+                && row.getOperandList().getFirst().getKind() == SqlKind.DEFAULT;
+        return onlyDefaults ? SqlNodeList.of(new SqlIdentifier("mount", pos)) : insert.getTargetColumnList();
     }
 
     /** Returns the number of columns of a query, or the maximum integer if only validation can tell. */

@@ -247,6 +247,14 @@ class JournalSqlTest {
     }
 
     @Test
+    void defaultValuesStartAJournalWithTheDefaultLimits() throws Exception {
+        run(root, "DELETE FROM journals", "INSERT INTO journals DEFAULT VALUES");
+        assertEquals("604800000", run(root, "SELECT retention_ms FROM journals"));
+        assertEquals("23502", stateOf(root, "INSERT INTO consumers DEFAULT VALUES"));
+        assertEquals("23502", stateOf(root, "INSERT INTO files DEFAULT VALUES"));
+    }
+
+    @Test
     void aClaimEndsWithItsTransaction() throws Exception {
         run(root, "INSERT INTO files (path, type) VALUES ('/in', 'DIRECTORY'), ('/out', 'DIRECTORY')",
                 "INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/in'))",
