@@ -146,11 +146,12 @@ final class SessionContext {
     private Execution.Terms terms(long timeoutMillis, boolean locks) {
         Supplier<SqlFailure> effectsRefused = transaction.isReadOnly()
                 ? () -> SqlState.READ_ONLY_TRANSACTION
-                        .failure("cannot create, retire, restore or clone a snapshot in a read-only transaction")
+                        .failure(
+                                "cannot call a function that changes snapshots, trees or storage settings in a read-only transaction")
                 : transaction.inBlock() || locks
                         ? () -> SqlState.ACTIVE_TRANSACTION
                                 .failure(
-                                        "cannot create, retire, restore or clone a snapshot inside a transaction block or a statement that locks rows")
+                                        "cannot call a function that changes snapshots, trees or storage settings inside a transaction block or a statement that locks rows")
                         : null;
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
