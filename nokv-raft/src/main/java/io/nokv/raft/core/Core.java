@@ -242,11 +242,13 @@ final class Core {
         }
         readyNumber++;
         HardState now = changed ? new HardState(term, vote, log.committed()) : emitted;
-        if (changed || mustSync) {
+        // The owner may skip a Ready that only advances the commit index, so every synced Ready has the hard state.
+        boolean writes = changed || mustSync;
+        if (writes) {
             log.writing(readyNumber, now, snapshot != null);
             emitted = now;
         }
-        Ready ready = new Ready(readyNumber, changed ? now : null, snapshot, entries, outbox, outboxAfterPersist,
+        Ready ready = new Ready(readyNumber, writes ? now : null, snapshot, entries, outbox, outboxAfterPersist,
                 committed, membershipAfter(committed), reads, mustSync);
         outbox = new ArrayList<>();
         outboxAfterPersist = new ArrayList<>();

@@ -17,15 +17,15 @@ import java.util.List;
  * is installed after what was handed out before it has been applied or dropped.
  *
  * @param number counts the Readys of one replica
- * @param hardState null when it did not change
+ * @param hardState null if it did not change and nothing needs a sync
  * @param snapshot null when there is none to install
  * @param entries go to the log; the first may lie before the end of the log
  * @param committed go to the state machine; all of them durable here
  * @param membership what holds after {@code committed}, when its last entry changes it; else null. Belongs into the same
  * durable step as the applied index
  * @param reads reads decided since the last Ready
- * @param mustSync whether persisting needs a sync; when not, a changed commit index alone is to be written, and may be
- * written later
+ * @param mustSync whether persisting needs a sync; if not, only the commit index changed, and the owner need not write
+ * it, because the next synced Ready repeats it
  */
 public record Ready(long number, HardState hardState, Snapshot snapshot, List<Entry> entries, List<Message> messages,
         List<Message> afterPersist, List<Entry> committed, Membership membership, List<ReadOutcome> reads,

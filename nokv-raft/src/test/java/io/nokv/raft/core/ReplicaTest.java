@@ -318,6 +318,19 @@ class ReplicaTest {
         assertNull(node.replica.ready());
     }
 
+    /** The store does not write a commit index alone. Without it, a restarted replica could campaign two memberships behind its log. */
+    @Test
+    void entriesCarryACommitIndexThatWasNotWritten() {
+        TestNode node = node(OPTIONS);
+        node.receive(append(1, 0, 0, 0, entry(1, 1, "a")));
+        node.replica.receive(append(1, 1, 1, 1), node.nowNanos);
+        node.replica.persisted(node.replica.ready().number());
+        node.replica.receive(append(1, 1, 1, 1, entry(1, 2, "b")), node.nowNanos);
+        Ready ready = node.replica.ready();
+        assertEquals(1, ready.entries().size());
+        assertEquals(new HardState(1, 0, 1), ready.hardState());
+    }
+
     @Test
     void aStateMachineThatIsBehindIsNotFedWithoutBound() {
         ReplicaOptions.Budgets b = OPTIONS.budgets();
