@@ -87,6 +87,7 @@ check_archive() {
   make_empty_machine "$machine"
   tar -C "$machine/opt" -xzf "$packages/nokv-$version-linux-x64.tar.gz"
   diff -r "$root/build-tools/licenses" "$machine/opt/nokv-$version/licenses" || fails "the archive lacks licences"
+  diff -r "$root/scripts" "$machine/opt/nokv-$version/scripts" || fails "the archive lacks the cluster scripts"
   local archive
   for archive in "nokv-$version-linux-x64.tar.gz" "nokv-$version.tar.gz" "nokv-$version.tgz"; do
     expect 2 "$(tar -tzf "$packages/$archive" | grep -cE '/monitoring/(alerts.yaml|grafana-dashboard.json)$')"

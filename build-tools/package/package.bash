@@ -112,7 +112,7 @@ make_program() {
   mkdir -p "$program/bin" "$program/lib"
   cp "$root/nokv" "$program/bin/"
   cp "$root/LICENSE" "$program/"
-  cp -r "$root/build-tools/licenses" "$program/"
+  cp -r "$root/build-tools/licenses" "$root/scripts" "$program/"
   copy_monitoring "$program"
   cp -r "$root/build-tools/help" "$program/lib/"
   local IFS=:
@@ -181,7 +181,7 @@ make_debian_package() {
   ln -s ../lib/nokv/bin/nokv "$tree/usr/bin/nokv"
   place 644 debian/nokv.service "$tree/usr/lib/systemd/system/nokv.service"
   place 644 nokv.json "$tree/usr/share/nokv/nokv.json"
-  mv "$tree/usr/lib/nokv/monitoring" "$tree/usr/share/nokv/"
+  mv "$tree/usr/lib/nokv/monitoring" "$tree/usr/lib/nokv/scripts" "$tree/usr/share/nokv/"
   place 644 environment "$tree/etc/nokv/environment"
   place 644 debian/control "$tree/DEBIAN/control"
   place 644 debian/conffiles "$tree/DEBIAN/conffiles"
