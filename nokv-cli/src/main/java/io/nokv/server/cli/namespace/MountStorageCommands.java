@@ -51,7 +51,7 @@ final class MountStorageCommands {
 
     @Command(name = "set-storage", description = {"Sets the blob store and the location prefixes of a mount.",
             "An omitted setting stays, and an empty value removes it. No bytes are moved."}, footer = {"",
-                    "Example: nokv mount set-storage datasets --blob-store s3://ml/blobs --location-prefix s3://photos/"})
+                    "Example: nokv mount set-storage datasets --blob-store s3://blobs/datasets --location-prefix s3://photos/"})
     static final class Change extends NamespaceCommand {
         @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
         private String name = "";

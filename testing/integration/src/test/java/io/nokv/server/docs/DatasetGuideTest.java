@@ -107,7 +107,7 @@ final class DatasetGuideTest {
         return code.replace("localhost:8090", server.grpcAddress()).replace("localhost:8765", server.jdbcAddress())
                 .replace("host=localhost port=8432",
                         "host=127.0.0.1 port=" + postgres.substring(postgres.lastIndexOf(':') + 1))
-                .replace("docs/guides/datasets/", Page.root() + "/docs/guides/datasets/")
+                .replace("datasets/", Page.root() + "/docs/guides/datasets/")
                 .replace("photos-v1.parquet", directory.resolve("photos-v1.parquet").toString());
     }
 

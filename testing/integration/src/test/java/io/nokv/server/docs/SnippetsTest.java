@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.INTEGRATION)
 class SnippetsTest {
     private static final String DEBIAN_PLUGIN = "/usr/bin/grpc_python_plugin";
+    /** The directory that the page tells the reader to copy. */
+    private static final String PROTO = "nokv-proto/src/main/proto";
 
     @TempDir
     Path directory;
@@ -47,7 +49,7 @@ class SnippetsTest {
         try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config)) {
             assertTrue(program.contains("localhost:8090"));
             Path written = Files.writeString(directory.resolve(file),
-                    program.replace("localhost:8090", server.grpcAddress()));
+                    program.replace("localhost:8090", server.grpcAddress()).replace("'proto'", "'" + PROTO + "'"));
             Ended ended = run(interpreter, written.toString());
             assertEquals(0, ended.code(), ended.out());
             return ended.out();
@@ -61,7 +63,7 @@ class SnippetsTest {
         List<String> command = new ArrayList<>(ofDebian
                 ? List.of("protoc", "--plugin=protoc-gen-grpc_python=" + DEBIAN_PLUGIN)
                 : List.of(python, "-m", "grpc_tools.protoc"));
-        command.addAll(List.of("-I", "nokv-proto/src/main/proto", "--python_out=" + directory,
+        command.addAll(List.of("-I", PROTO, "--python_out=" + directory,
                 "--grpc_python_out=" + directory, "nokv/fsmeta/v1/fsmeta.proto"));
         Ended generated = run(command.toArray(String[]::new));
         assertEquals(0, generated.code(), generated.out());
