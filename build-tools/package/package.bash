@@ -114,6 +114,7 @@ make_program() {
   cp "$root/LICENSE" "$program/"
   cp -r "$root/build-tools/licenses" "$root/scripts" "$program/"
   copy_monitoring "$program"
+  copy_guide_files "$program"
   cp -r "$root/build-tools/help" "$program/lib/"
   local IFS=:
   for entry in "$root/nokv-cli/target/nokv-cli-$version.jar" $(cat "$root/nokv-cli/target/dependencies.classpath"); do
@@ -137,6 +138,13 @@ make_program() {
 copy_monitoring() {
   mkdir "$1/monitoring"
   cp "$root/examples/monitoring/alerts.yaml" "$root/examples/monitoring/grafana-dashboard.json" "$1/monitoring/"
+}
+
+# Copies the files that the guides to gRPC and to datasets use to $1.
+copy_guide_files() {
+  mkdir -p "$1/proto/nokv"
+  cp -r "$root/nokv-proto/src/main/proto/nokv/fsmeta" "$1/proto/nokv/"
+  cp -r "$root/docs/guides/datasets" "$1/"
 }
 
 set_times() {
@@ -181,7 +189,7 @@ make_debian_package() {
   ln -s ../lib/nokv/bin/nokv "$tree/usr/bin/nokv"
   place 644 debian/nokv.service "$tree/usr/lib/systemd/system/nokv.service"
   place 644 nokv.json "$tree/usr/share/nokv/nokv.json"
-  mv "$tree/usr/lib/nokv/monitoring" "$tree/usr/lib/nokv/scripts" "$tree/usr/share/nokv/"
+  mv "$tree"/usr/lib/nokv/{monitoring,scripts,proto,datasets} "$tree/usr/share/nokv/"
   place 644 environment "$tree/etc/nokv/environment"
   place 644 debian/control "$tree/DEBIAN/control"
   place 644 debian/conffiles "$tree/DEBIAN/conffiles"

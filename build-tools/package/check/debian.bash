@@ -31,6 +31,8 @@ dpkg --listfiles nokv | grep -qx /usr/share/doc/nokv/licenses/THIRD-PARTY.txt ||
 [ -s /usr/share/nokv/monitoring/alerts.yaml ] || fails "the package lacks the alert rules"
 [ -s /usr/share/nokv/monitoring/grafana-dashboard.json ] || fails "the package lacks the dashboard"
 [ -x /usr/share/nokv/scripts/cluster-restart.sh ] || fails "the package lacks the cluster scripts"
+[ -s /usr/share/nokv/datasets/labels.csv ] || fails "the package lacks the sample inventory"
+[ -s /usr/share/nokv/proto/nokv/fsmeta/v1/fsmeta.proto ] || fails "the package lacks fsmeta.proto"
 [ -L /etc/systemd/system/multi-user.target.wants/nokv.service ] || fails "the service does not start with the system"
 grep -q postgresql /etc/nokv/nokv.json || fails "the first installation has not created the configuration"
 systemd-analyze verify nokv.service || fails "systemd does not accept the unit"
