@@ -12,6 +12,7 @@ public final class Values {
 
     /** Shorter texts and byte strings are not charged while they are in flight. */
     private static final int LARGE_LENGTH = 256;
+    private static final Class<?> WIDE_SPLITERATOR = "€".chars().spliterator().getClass();
 
     private Values() {}
 
@@ -90,14 +91,12 @@ public final class Values {
         return bytes < LARGE_LENGTH ? 0 : bytes;
     }
 
-    /** Returns whether the JVM stores the text with one byte for each character. */
+    /**
+     * Returns whether the JVM stores the text with one byte for each character, in constant time. Each representation has its own spliterator class. If
+     * a JDK used one class for both, every text would count as wide, which is the safe error.
+     */
     private static boolean isLatin1(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > 0xFF) {
-                return false;
-            }
-        }
-        return true;
+        return text.chars().spliterator().getClass() != WIDE_SPLITERATOR;
     }
 
     private static int compareNumbers(Number a, Number b) {
