@@ -29,6 +29,9 @@ class SpecificationsTest {
     private static final String LARGE = "-large.cfg";
     private static final String SHORT = "-short.cfg";
 
+    /** Holds the class archive that the first run of TLC creates. It halves the start time of the others. */
+    @TempDir
+    private static Path shared;
     @TempDir
     private Path scratch;
 
@@ -131,7 +134,9 @@ class SpecificationsTest {
         Path module = spec().resolve(name.replaceFirst("(-.*)?\\.cfg$", ".tla"));
         Path tools = Path.of(Class.forName(TLC).getProtectionDomain().getCodeSource().getLocation().toURI());
         Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(), "-Xmx256m",
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + scratch, "-cp", tools.toString(),
+                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+AutoCreateSharedArchive",
+                "-XX:SharedArchiveFile=" + shared.resolve("tlc.jsa"), "-Xlog:cds=off", "-Xlog:aot=off",
+                "-Djava.io.tmpdir=" + scratch, "-cp", tools.toString(),
                 TLC, "-workers", "1", "-metadir", scratch.toString(), "-config",
                 configuration.toString(), module.toString()).redirectErrorStream(true).start();
         process.getOutputStream().close();
