@@ -44,6 +44,7 @@
     <module>benchmark/peers</module>
     <module>benchmark</module>
     <module>testing/system</module>
+    <module>testing/format</module>
     <module>testing/source-checks</module>
   </modules>
 
@@ -53,8 +54,6 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- The launcher sets it from Git; nokv version prints it. -->
     <nokv.commit>unknown</nokv.commit>
-    <!-- validate fails on unformatted code; ./nokv format sets it to format. -->
-    <format.goal>validate</format.goal>
     <!-- True where nobody needs the driver in one file: what the launcher builds for itself. -->
     <driver.jar.skip>false</driver.jar.skip>
     <!-- False where the Hadoop file system is needed in one jar: in the packages, the slow tests and the Spark benchmark. -->
@@ -337,6 +336,7 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>versions-maven-plugin</artifactId><version>2.19.1</version>
           <configuration><ignoredVersions>(?i).*[.-](alpha|beta|rc|m|cr)[0-9.-]*</ignoredVersions></configuration>
         </plugin>
+        <plugin><groupId>net.revelc.code.formatter</groupId><artifactId>formatter-maven-plugin</artifactId><version>2.27.0</version></plugin>
         <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version></plugin>
       </plugins>
     </pluginManagement>
@@ -396,23 +396,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>net.revelc.code.formatter</groupId><artifactId>formatter-maven-plugin</artifactId><version>2.27.0</version>
-        <configuration>
-          <configFile>${maven.multiModuleProjectDirectory}/build-tools/formatter.xml</configFile>
-          <lineEnding>LF</lineEnding>
-          <encoding>UTF-8</encoding>
-          <compilerSource>25</compilerSource><compilerCompliance>25</compilerCompliance><compilerTargetPlatform>25</compilerTargetPlatform>
-          <skipJsFormatting>true</skipJsFormatting><skipHtmlFormatting>true</skipHtmlFormatting><skipXmlFormatting>true</skipXmlFormatting>
-          <skipJsonFormatting>true</skipJsonFormatting><skipCssFormatting>true</skipCssFormatting>
-          <cachedir>${project.build.directory}</cachedir>
-          <directories>
-            <directory>${project.basedir}/src/main/java</directory>
-            <directory>${project.basedir}/src/test/java</directory>
-          </directories>
-        </configuration>
-        <executions><execution><id>format-check</id><phase>process-sources</phase><goals><goal>${format.goal}</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>

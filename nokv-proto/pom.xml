@@ -13,7 +13,6 @@
   <properties>
     <!-- The gRPC client runs on Java 17. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <format.goal>help</format.goal>
   </properties>
 
   <dependencies>

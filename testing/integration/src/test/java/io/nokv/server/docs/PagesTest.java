@@ -101,7 +101,8 @@ class PagesTest {
     private static Set<String> classes() throws IOException {
         Set<String> classes = new TreeSet<>();
         for (String module : modules()) {
-            try (Stream<Path> files = Files.walk(Page.root().resolve(module).resolve("src"))) {
+            Path sources = Page.root().resolve(module).resolve("src");
+            try (Stream<Path> files = Files.exists(sources) ? Files.walk(sources) : Stream.empty()) {
                 files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".java"))
                         .forEach(name -> classes.add(name.replace(".java", "")));
             }
