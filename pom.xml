@@ -72,9 +72,8 @@
     <test.jvmArgs>-Xmx${test.heap} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvmArgs>
     <!-- The profile linux sets this. -->
     <test.systemJvmArgs/>
-    <!-- Most tests are over before the optimizing compiler pays: modules whose tests compute for long use the second value. -->
+    <!-- The tests are over before the optimizing compiler pays, except in the profile all. -->
     <test.compilerLevel>1</test.compilerLevel>
-    <test.computingCompilerLevel>4</test.computingCompilerLevel>
     <test.heap>1g</test.heap>
     <test.simulatorHeap>1g</test.simulatorHeap>
     <test.order>alphabetical</test.order>
@@ -406,7 +405,6 @@
       <properties>
         <test.excludedGroups>slow,integration</test.excludedGroups>
         <test.skipIntegration>true</test.skipIntegration>
-        <test.computingCompilerLevel>1</test.computingCompilerLevel>
         <test.waitingForks>2</test.waitingForks>
         <formatter.skip>true</formatter.skip>
         <maven.source.skip>true</maven.source.skip>

@@ -15,7 +15,6 @@
     <maven.compiler.release/>
     <maven.compiler.source>25</maven.compiler.source>
     <maven.compiler.target>25</maven.compiler.target>
-    <test.compilerLevel>${test.computingCompilerLevel}</test.compilerLevel>
   </properties>
 
   <dependencies>

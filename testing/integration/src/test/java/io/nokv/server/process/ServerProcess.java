@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 /** A real {@code nokv} process with the class path of this test. Ended at the latest when closed. */
 public final class ServerProcess implements AutoCloseable {
     private static final long LIMIT_SECONDS = 300;
+    /** The optimizing compiler pays off only in the long runs of the slow tier. */
+    private static final String COMPILERS = "-XX:TieredStopAtLevel=" + Tier.size(1, 4);
     private static final List<String> SMALL = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private final Process process;
@@ -41,7 +43,7 @@ public final class ServerProcess implements AutoCloseable {
     /** Starts a server that may take so much memory, with the options that the launcher would give it, and waits until it is ready. */
     static ServerProcess within(long memoryBytes, Path data, Path log) throws IOException {
         List<String> options = new ArrayList<>(MemoryPlan.of(memoryBytes).jvmOptions());
-        options.add("-XX:+UseParallelGC");
+        options.addAll(List.of("-XX:+UseParallelGC", COMPILERS));
         return ready(run(options, Main.class, ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()), log,
                 "server", "--memory", Long.toString(memoryBytes), "--data", data.toString(), "--jdbc-port", "0",
                 "--grpc-port", "0", "--http-port", "0"));
@@ -51,7 +53,7 @@ public final class ServerProcess implements AutoCloseable {
     static ServerProcess limited(long memoryBytes, int descriptors, Path config, Path log) throws IOException {
         List<String> options = new ArrayList<>(MemoryPlan.of(memoryBytes).jvmOptions());
         options.addAll(List.of("-XX:+UseParallelGC", "-XX:+UseCompactObjectHeaders",
-                "-Dio.netty.leakDetection.level=disabled", "-XX:TieredStopAtLevel=" + Tier.size(1, 4)));
+                "-Dio.netty.leakDetection.level=disabled", COMPILERS));
         return run(List.of("sh", "-c", "ulimit -n " + descriptors + " && MALLOC_ARENA_MAX=2 exec \"$@\"", "sh"),
                 System.getProperty("java.class.path"), options, Main.class,
                 ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()), log, "server", "--memory",
