@@ -40,6 +40,7 @@ class FullClusterTest {
     private TestCluster cluster;
     private final Random random = new Random(1);
     private int writes;
+    private String lastError = "";
 
     private static boolean run(String... command) throws Exception {
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -90,6 +91,7 @@ class FullClusterTest {
                 return null;
             } catch (SQLException e) {
                 if (!TRANSIENT.contains(e.getSQLState())) {
+                    lastError = e.getMessage();
                     return e.getSQLState();
                 }
             }
@@ -144,7 +146,7 @@ class FullClusterTest {
             try (Statement statement = connection.createStatement()) {
                 assertEquals(writes * LINKS, statement.executeUpdate("DELETE FROM files WHERE type = 'SYMLINK'"));
             }
-        }));
+        }), () -> lastError);
     }
 
     @Test
