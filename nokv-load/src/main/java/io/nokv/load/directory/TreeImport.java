@@ -2,6 +2,7 @@ package io.nokv.load.directory;
 
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -48,12 +49,12 @@ public final class TreeImport {
      */
     public ImportReport run() {
         long start = System.nanoTime();
-        if (!options.dryRun()) {
-            // It rejects a retired mount even if the import has nothing to write.
-            namespace.registerMount(options.mount());
-        }
         TargetDirectory target = TargetDirectory.existing(namespace, options.mount(), options.target(),
                 options.dryRun());
+        // No write would report this if the import has nothing to change.
+        if (!options.dryRun() && namespace.mount(options.mount()).state() == Mount.State.RETIRED) {
+            throw new NamespaceException(Reason.MOUNT_RETIRED, "mount " + options.mount() + " is retired");
+        }
         LoadOptions writing = new LoadOptions(true, options.delete(), options.dryRun(), options.stepsPerTransaction(),
                 options.inFlight());
         LoadCounters counters = new LoadCounters();

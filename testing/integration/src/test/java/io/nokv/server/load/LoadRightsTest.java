@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
-/** Checks that {@code nokv load} and COPY have the rights of their user. */
+/** Checks that {@code nokv load}, {@code nokv import} and COPY have the rights of their user. */
 @Tag(Tier.INTEGRATION)
 class LoadRightsTest {
     @TempDir
@@ -36,6 +36,14 @@ class LoadRightsTest {
         return CapturedRun.withInput(list,
                 Stream.concat(Stream.of("load", "-", "--addr", server.grpcAddress(), "--user",
                         "ada", "--password-file", password.toString()), Stream.of(options)).toArray(String[]::new));
+    }
+
+    private CapturedRun importAsBob(StandaloneServer server, String... options) throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        Path source = Files.createDirectories(directory.resolve("source"));
+        Files.writeString(source.resolve("imported"), "");
+        return CapturedRun.of(Stream.concat(Stream.of("import", source.toString(), "--addr", server.grpcAddress(),
+                "--user", "bob", "--password-file", password.toString()), Stream.of(options)).toArray(String[]::new));
     }
 
     private static String value(Statement statement, String query) throws SQLException {
@@ -86,6 +94,14 @@ class LoadRightsTest {
                 }
                 assertEquals("/home/ada/d/copied 1000,/home/ada/set/kept 1000,/other/p 0,/other/q 0", value(admin,
                         "SELECT string_agg(path || ' ' || uid, ',' ORDER BY path) FROM SUBTREE('/') WHERE type = 'FILE'"));
+
+                admin.execute("CREATE USER bob PASSWORD 'secret'");
+                admin.execute("GRANT ALL ON DIRECTORY '/other' TO bob");
+                importAsBob(server, "--path", "/other/tree", "--delete").expect(0);
+                importAsBob(server, "--path", "/home/tree").expect(1);
+                importAsBob(server, "--mount", "new").expect(1);
+                assertEquals("/other/tree/imported",
+                        value(admin, "SELECT string_agg(path, ',') FROM SUBTREE('/') WHERE name = 'imported'"));
             }
         }
     }
