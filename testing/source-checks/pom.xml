@@ -13,6 +13,8 @@
 
   <properties>
     <skipTests>${test.skipIntegration}</skipTests>
+    <!-- StaticAnalysisTest compiles two source sets at a time. -->
+    <test.heap>2g</test.heap>
   </properties>
 
   <build>
@@ -26,7 +28,7 @@
         <configuration>
           <!-- Error Prone uses the compiler's internals. -->
           <argLine>
-            ${test.jvmArgs} -XX:TieredStopAtLevel=1
+            ${test.jvmArgs} ${test.systemJvmArgs} -XX:TieredStopAtLevel=1
             --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
             --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
             --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED

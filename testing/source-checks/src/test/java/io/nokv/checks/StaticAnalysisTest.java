@@ -9,10 +9,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,31 +29,74 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs Error Prone on every file that is newer than release 0.2.0, and NullAway on those that are not tests. */
 @Tag(Tier.INTEGRATION)
 class StaticAnalysisTest {
+    /** Each thread holds the syntax trees of a whole source set. */
+    private static final int THREADS = 2;
+
+    private static final List<Analyzer> analyzers = new ArrayList<>();
+
     @TempDir
     private Path scratch;
 
+    private record Job(SourceSet sources, List<Path> files) {}
+
+    @BeforeAll
+    static void createAnalyzers() throws IOException {
+        for (int i = 0; i < THREADS; i++) {
+            analyzers.add(new Analyzer(Exemptions.read().keySet()));
+        }
+    }
+
+    @AfterAll
+    static void closeAnalyzers() throws IOException {
+        while (!analyzers.isEmpty()) {
+            analyzers.removeLast().close();
+        }
+    }
+
     @Test
-    void newFilesHaveNoFindings() throws IOException {
-        Set<String> exempt = Exemptions.read().keySet();
-        Analyzer analyzer = new Analyzer(exempt, scratch);
+    void newFilesHaveNoFindings() throws IOException, InterruptedException, ExecutionException {
+        Queue<Job> jobs = new ConcurrentLinkedQueue<>(largestFirst(Exemptions.read().keySet()));
         List<String> findings = new ArrayList<>();
+        try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+            List<Future<List<String>>> results = analyzers.stream()
+                    .map(analyzer -> threads.submit(() -> analyze(jobs, analyzer))).toList();
+            for (Future<List<String>> result : results) {
+                findings.addAll(result.get());
+            }
+        }
+        assertTrue(findings.isEmpty(), () -> "\n" + String.join("\n", findings));
+    }
+
+    /** Returns the files to analyze by source set. With the small sets last, all threads finish at about the same time. */
+    private static List<Job> largestFirst(Set<String> exempt) throws IOException {
+        List<Job> jobs = new ArrayList<>();
         for (SourceSet sources : SourceSet.all()) {
             List<Path> files = sources.files().stream()
                     .filter(file -> !exempt.contains(SourceSet.className(file.toString()))).toList();
             boolean optional = sources.module().toString().endsWith("-spark")
                     || sources.module().endsWith("file-systems");
             if (!files.isEmpty() && (sources.isBuilt() || !optional)) {
-                findings.addAll(analyzer.findings(files, sources.classPath(), sources.test()));
+                jobs.add(new Job(sources, files));
             }
         }
-        assertTrue(findings.isEmpty(), () -> "\n" + String.join("\n", findings));
+        jobs.sort(Comparator.comparingInt(job -> -job.files().size()));
+        return jobs;
+    }
+
+    /** Takes jobs until none is left, and returns their findings. */
+    private static List<String> analyze(Queue<Job> jobs, Analyzer analyzer) throws IOException {
+        List<String> findings = new ArrayList<>();
+        for (Job job = jobs.poll(); job != null; job = jobs.poll()) {
+            findings.addAll(analyzer.findings(job.files(), job.sources().classPath(), job.sources().test()));
+        }
+        return findings;
     }
 
     private String findings(String method, boolean test) throws IOException {
         Path file = Files.writeString(scratch.resolve("Planted.java"),
                 "package io.nokv.planted; class Planted { " + method + " }");
-        return String.join("\n", new Analyzer(Exemptions.read().keySet(), scratch).findings(List.of(file),
-                System.getProperty("java.class.path"), test));
+        return String.join("\n",
+                analyzers.getFirst().findings(List.of(file), System.getProperty("java.class.path"), test));
     }
 
     @Test
