@@ -108,7 +108,7 @@ class Router:
         self._ids = itertools.count(int.from_bytes(os.urandom(8), "big"))
 
     def _inode(self, to: Destination) -> int:
-        return (self._recent.get(to) or self._older.get(to, 0)) if to.path else to.start
+        return (self._recent.get(to) or self._older.get(to) or 0) if to.path else to.start
 
     def learn(self, to: Destination, directory: int) -> None:
         """Caches the directory to which a path has led, or drops the path if that is 0."""

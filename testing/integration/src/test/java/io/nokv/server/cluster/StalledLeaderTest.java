@@ -52,9 +52,9 @@ class StalledLeaderTest {
     /** Blocks the apply thread of the root's leader, in the listener of a batch that it ignores because of its fencing token. */
     private static void stall(ClusterNode leader, CompletableFuture<Void> released)
             throws ReflectiveOperationException {
-        Field field = ClusterNode.class.getDeclaredField("store");
+        Field field = NodeRegions.class.getDeclaredField("store");
         field.setAccessible(true);
-        RaftStore store = (RaftStore) field.get(leader);
+        RaftStore store = (RaftStore) field.get(leader.regions());
         CompletableFuture<Void> blocked = new CompletableFuture<>();
         Thread caller = Thread.currentThread();
         Await.until("the apply thread to block", () -> {
