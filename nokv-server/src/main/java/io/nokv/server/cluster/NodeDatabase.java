@@ -384,7 +384,7 @@ final class NodeDatabase implements OpenDatabase {
             raft.listen(id, GrpcNetOptions.of("nokv").withAddress(own.getHostString(), own.getPort()),
                     tls == null ? StoreCredentials.none() : tls.nodes(), runtime.membership(),
                     nodes.guard(RaftAdminService.of(runtime::store), service.bindService(), rootEvents.bindService(),
-                            passedCalls.service(), calls.service(runtime::handle)));
+                            passedCalls.service(), calls.service(runtime.membership()::id, runtime::handle)));
         }
 
         @Override

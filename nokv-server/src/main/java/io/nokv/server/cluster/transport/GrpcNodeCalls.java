@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,9 @@ public final class GrpcNodeCalls implements NodeCalls {
     };
     private static final MethodDescriptor<byte[], byte[]> EXCHANGE = MethodDescriptor.newBuilder(BYTES, BYTES)
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING).setFullMethodName(SERVICE + "/Exchange").build();
+    /** Names the called node, because its former address can lead to another member. Nodes of release 0.3.0 neither send nor check it. */
+    private static final Metadata.Key<String> CALLED_NODE = Metadata.Key.of("nokv-called-node",
+            Metadata.ASCII_STRING_MARSHALLER);
 
     private final LongFunction<@Nullable Channel> channels;
     private final Scheduler scheduler;
@@ -64,10 +68,16 @@ public final class GrpcNodeCalls implements NodeCalls {
         this.scheduler = scheduler;
     }
 
-    /** Returns the service that answers other nodes with {@code handler}. */
-    public ServerServiceDefinition service(UnaryOperator<byte[]> handler) {
-        return ServerServiceDefinition.builder(SERVICE)
-                .addMethod(EXCHANGE, (call, _) -> new Answers(call, handler).open()).build();
+    /** Returns the service that answers other nodes with {@code handler}. It rejects a stream that is meant for another node. */
+    public ServerServiceDefinition service(LongSupplier ownId, UnaryOperator<byte[]> handler) {
+        return ServerServiceDefinition.builder(SERVICE).addMethod(EXCHANGE, (call, headers) -> {
+            String called = headers.get(CALLED_NODE);
+            if (called != null && !called.equals(Long.toString(ownId.getAsLong()))) {
+                call.close(Status.UNAVAILABLE.withDescription("this address belongs to another node"), new Metadata());
+                return new ServerCall.Listener<>() {};
+            }
+            return new Answers(call, handler).open();
+        }).build();
     }
 
     private final class Answers extends ServerCall.Listener<byte[]> {
@@ -166,7 +176,9 @@ public final class GrpcNodeCalls implements NodeCalls {
                     return false;
                 }
                 call = channel.newCall(EXCHANGE, CallOptions.DEFAULT.withExecutor(Runnable::run));
-                call.start(this, new Metadata());
+                Metadata headers = new Metadata();
+                headers.put(CALLED_NODE, Long.toString(node));
+                call.start(this, headers);
                 call.request(Integer.MAX_VALUE);
             }
             return true;

@@ -1,0 +1,43 @@
+package io.nokv.server.cluster.transport;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.system.ThreadScheduler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Checks that a call between nodes runs only at the node that it is meant for. */
+class GrpcNodeCallsTest {
+    @Test
+    void aMemberThatHasTakenOverAnAddressRejectsTheCallsOfItsFormerOwner() throws IOException {
+        byte[] request = {7};
+        AtomicInteger handled = new AtomicInteger();
+        try (ThreadScheduler scheduler = new ThreadScheduler(1);
+                Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
+            Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .addService(new GrpcNodeCalls(_ -> null, scheduler).service(() -> 1, bytes -> {
+                        handled.incrementAndGet();
+                        return bytes;
+                    })).build().start();
+            try {
+                GrpcNodeCalls calls = new GrpcNodeCalls(_ -> nodes.channel("127.0.0.1:" + server.getPort()), scheduler);
+                assertEquals(FailureCode.OVERLOADED,
+                        assertThrows(NokvException.class, () -> calls.call(2, request).await()).code());
+                assertArrayEquals(request, calls.call(1, request).await());
+                assertEquals(1, handled.get());
+            } finally {
+                server.shutdownNow();
+            }
+        }
+    }
+}
