@@ -92,6 +92,13 @@ class DataPagesTest {
     }
 
     @Test
+    void scriptsRunInUtcForAUserWithATimeZone() {
+        root.write("ALTER USER ada SET TimeZone = 'Asia/Tokyo'");
+        assertEquals("[[\"UTC\"]]", rows(ada, "SHOW TimeZone"));
+        root.write("ALTER USER ada RESET TimeZone");
+    }
+
+    @Test
     void noStatementWritesUnlessTheRequestAllowsIt() {
         long before = inode("/shared/a");
         for (String sql : List.of("DELETE FROM files WHERE path = '/shared/a'",
