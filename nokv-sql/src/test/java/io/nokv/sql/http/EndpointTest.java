@@ -171,7 +171,10 @@ class EndpointTest {
             assertEquals("true", http.send(cancel, HttpResponse.BodyHandlers.ofString()).body(),
                     "cancel is not held up by the overload");
             refused(blocked.get(), "57014", "cancelled");
-            assertEquals("openConnection", ask(f, open("d", "")).path("response").asText());
+            // A request counts until its response is written, and the client can read it just before the server notices that.
+            JsonNode opened = Await.value("the overload to end", () -> ask(f, open("d", "")),
+                    response -> !response.path("sqlState").asText().equals("53000"));
+            assertEquals("openConnection", opened.path("response").asText());
         }
     }
 
