@@ -25,7 +25,8 @@ public record RecoveryPlan(String cluster, boolean keepLaterCommits, List<NodeRe
         if (clusters.size() != 1) {
             throw NokvException.invalid("cannot create a recovery plan: "
                     + "the reports come from different clusters: " + clusters
-                    + "; pass only the reports of one cluster");
+                    + "; pass only the reports of one cluster, but note that a node without a report counts as lost. "
+                    + "If a survivor has applied a plan, apply the same plan to the others instead");
         }
         if (reports.stream().map(NodeReport::node).distinct().count() < reports.size()) {
             throw NokvException.invalid("cannot create a recovery plan: "
