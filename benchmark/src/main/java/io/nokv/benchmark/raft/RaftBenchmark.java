@@ -142,7 +142,8 @@ public final class RaftBenchmark implements Callable<Integer> {
         Path target = Path.of(java.lang.System.getProperty("nokv.launcher")).resolveSibling("benchmark/peers")
                 .resolve("target");
         try (Stream<Path> files = Files.list(target)) {
-            Path jar = files.filter(f -> f.getFileName().toString().matches("nokv-benchmark-peers-.*(?<!-sources)\\.jar"))
+            Path jar = files
+                    .filter(f -> f.getFileName().toString().matches("nokv-benchmark-peers-.*(?<!-sources)\\.jar"))
                     .findFirst()
                     .orElseThrow();
             return jar + java.io.File.pathSeparator
