@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.sql.avatica.TransactionCookie;
 import io.nokv.sql.http.BlockingRequests;
 import java.io.IOException;
 import javax.servlet.http.HttpServletRequest;
@@ -54,9 +55,14 @@ final class AuthenticatedHandler extends AbstractHandler implements AvaticaHandl
             response.sendError(HttpServletResponse.SC_FORBIDDEN, "NoKV has no user of this name who may log in");
             return;
         }
-        requests.serve(Principals.of(user), target.replaceFirst("^/", ""), request.getInputStream(),
+        TransactionCookie cookie = new TransactionCookie(request.getHeader("Cookie"));
+        requests.serve(Principals.of(user), target.replaceFirst("^/", ""), cookie, request.getInputStream(),
                 (status, type, body) -> {
                     response.setStatus(status);
+                    String setCookie = cookie.responseHeader();
+                    if (setCookie != null) {
+                        response.addHeader("Set-Cookie", setCookie);
+                    }
                     response.setContentType(type);
                     response.setContentLength(body.length);
                     response.getOutputStream().write(body);

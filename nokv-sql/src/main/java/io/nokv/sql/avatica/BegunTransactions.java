@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 /**
  * The connections in a transaction that began with the statement BEGIN. Avatica's client does not know of such a transaction:
  * when it opens a connection again in the middle of one, it says that it is in autocommit mode. So the server remembers, in an
- * empty file for each, also beyond a crash. Thread-safe.
+ * empty file for each, also beyond a crash. Other servers rely on the {@link TransactionCookie}. Thread-safe.
  */
 public final class BegunTransactions {
     private static final String DIRECTORY = "sql-transactions";
@@ -75,7 +75,7 @@ public final class BegunTransactions {
     }
 
     /** Clients choose their ids: whatever they have must not be a path. */
-    private static String name(String connectionId) {
+    static String name(String connectionId) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256")
                     .digest(connectionId.getBytes(StandardCharsets.UTF_8)), 0, 16);

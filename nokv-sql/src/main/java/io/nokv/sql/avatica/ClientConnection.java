@@ -8,6 +8,7 @@ import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SessionMemory;
 import java.sql.Connection;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -49,8 +50,10 @@ final class ClientConnection {
      * Until it has heard of that, the rest of the transaction must not be executed.
      */
     private boolean transactionLost;
-    /** Whether {@link BegunTransactions} has this connection. */
+    /** Whether {@link BegunTransactions} or the client's {@link TransactionCookie} records a transaction of this connection. */
     private boolean begun;
+    /** Distinguishes this session from others with the same connection id, on any server. */
+    private final String sessionTag = UUID.randomUUID().toString();
     /** Of the request that has the turn; null between requests. */
     private volatile RequestContext served;
     /** The statement that it is about; 0: none. */
@@ -190,6 +193,14 @@ final class ClientConnection {
     void begin(RequestContext context) {
         served = context;
         touch();
+        if (context.cookie() != null && context.cookie().isOfOtherSession(id, sessionTag)) {
+            begun = true;
+            transactionLost = true;
+            if (session.inTransaction()) {
+                // The client has left this transaction and used another server since.
+                session.rollback();
+            }
+        }
     }
 
     /** The request with the turn executes or reads this statement. */
@@ -199,6 +210,10 @@ final class ClientConnection {
 
     /** The request leaves its turn. */
     void end() {
+        RequestContext context = served;
+        if (context != null && context.cookie() != null) {
+            context.cookie().update(id, sessionTag, begun);
+        }
         served = null;
         servedStatement = 0;
         touch();

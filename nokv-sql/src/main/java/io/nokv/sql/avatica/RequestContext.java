@@ -11,9 +11,10 @@ import java.util.Objects;
  * @param timeoutMillis limit for a statement executed by this request; 0 for none
  * @param maxRows rows after which a query executed by this request ends; 0 for all
  * @param responseMemory receives the size of the rows in the response, and is released by the transport; null if the response is not encoded
+ * @param cookie null if the request did not come over HTTP
  */
 public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows,
-        Reservation responseMemory) {
+        Reservation responseMemory, TransactionCookie cookie) {
     /** No principal, no limits: what a plain call of the Java API means. */
     public static final RequestContext NONE = new RequestContext("", "", 0, 0);
 
@@ -26,7 +27,7 @@ public record RequestContext(String principal, String mount, long timeoutMillis,
 
     /** Creates the context of a call within this process. */
     public RequestContext(String principal, String mount, long timeoutMillis, long maxRows) {
-        this(principal, mount, timeoutMillis, maxRows, null);
+        this(principal, mount, timeoutMillis, maxRows, null, null);
     }
 
     /** Runs {@code call} with this context and returns its result; its exceptions pass. */

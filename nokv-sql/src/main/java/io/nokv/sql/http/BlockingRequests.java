@@ -4,6 +4,7 @@ import io.nokv.base.memory.Reservation;
 import io.nokv.sql.avatica.Failures;
 import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
+import io.nokv.sql.avatica.TransactionCookie;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,8 +33,10 @@ public final class BlockingRequests {
      * Reads a request, serves it, and responds in the same serialization.
      *
      * @param mount the default mount of a connection that this request opens; empty for that of the server
+     * @param cookie the request's cookie, from which the responder takes its header
      */
-    public void serve(String principal, String mount, InputStream in, Responder responder) throws IOException {
+    public void serve(String principal, String mount, TransactionCookie cookie, InputStream in, Responder responder)
+            throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         long reserved = 0;
         try {
@@ -54,7 +57,7 @@ public final class BlockingRequests {
                 }
                 reserved += 2L * chunk.length;
             }
-            execute(principal, mount, body.toByteArray(), responder);
+            execute(principal, mount, cookie, body.toByteArray(), responder);
         } finally {
             endpoint.giveBodyBack(reserved);
         }
@@ -65,7 +68,8 @@ public final class BlockingRequests {
         in.transferTo(OutputStream.nullOutputStream());
     }
 
-    private void execute(String principal, String mount, byte[] body, Responder responder) throws IOException {
+    private void execute(String principal, String mount, TransactionCookie cookie, byte[] body, Responder responder)
+            throws IOException {
         if (!endpoint.admit()) {
             reject(body, responder, "53000", "OVERLOADED",
                     "the server is processing too many requests; try again later");
@@ -74,7 +78,8 @@ public final class BlockingRequests {
         try (Reservation memory = endpoint.newResponseMemory()) {
             CompletableFuture<ReplayCache.Answer> served = new CompletableFuture<>();
             endpoint.desk().serve(
-                    new RequestDesk.Envelope(new RequestContext(principal, mount, 0, 0, memory), null, null, body),
+                    new RequestDesk.Envelope(new RequestContext(principal, mount, 0, 0, memory, cookie), null, null,
+                            body),
                     served::complete);
             ReplayCache.Answer answer = served.join();
             memory.overdraw(answer.body().length);

@@ -35,6 +35,7 @@ import io.nokv.sql.avatica.Failures;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
+import io.nokv.sql.avatica.TransactionCookie;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -70,6 +71,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     /** Null unless NoKV's driver uses this channel for an open connection. */
     private NokvMeta.Socket socket;
     private boolean closedForIdleness;
+    /** The cookie of the request whose response is written next, or null. */
+    private TransactionCookie cookie;
 
     HttpFront(AvaticaEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -326,8 +329,9 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     private void answer(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes, HttpHeaders headers, String path,
             String principal) {
         Reservation memory = endpoint.newResponseMemory();
+        cookie = new TransactionCookie(headers.get(HttpHeaderNames.COOKIE));
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
-                number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory);
+                number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie);
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;
@@ -416,6 +420,10 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
             response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"NoKV\"");
         }
+        if (cookie != null && cookie.responseHeader() != null) {
+            response.headers().set(HttpHeaderNames.SET_COOKIE, cookie.responseHeader());
+        }
+        cookie = null;
         HttpUtil.setContentLength(response, body.length);
         if (keepAlive && !endpoint.draining()) {
             return ctx.writeAndFlush(response);

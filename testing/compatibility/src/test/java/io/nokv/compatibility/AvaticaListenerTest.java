@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.calcite.avatica.AvaticaConnection;
 import org.apache.calcite.avatica.AvaticaSqlException;
+import org.apache.calcite.avatica.remote.Service;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -189,5 +191,22 @@ class AvaticaListenerTest {
         Files.delete(directory.resolve("passwords"));
         assertTrue(assertThrows(NokvException.class, () -> start(config(0, "basic", false))).toString()
                 .contains("avatica.passwordFile"));
+    }
+
+    @Test
+    void aTransactionThatTheServerHasNoRecordOfFails() throws SQLException {
+        try (StandaloneServer server = start(config(0, "basic", false));
+                Connection connection = connect(url(server, "BASIC", "protobuf") + ";transparent_reconnection=true",
+                        "root", "secret")) {
+            run(connection, "BEGIN");
+            // Without the session and its marker file, the server is in the state of a standby that has taken over.
+            AvaticaConnection client = connection.unwrap(AvaticaConnection.class);
+            client.getService().apply(new Service.CloseConnectionRequest(client.id));
+            assertEquals("08006", assertThrows(SQLException.class,
+                    () -> run(connection, "INSERT INTO entries (parent, name) VALUES (INODE_OF('/'), 'a')"))
+                    .getSQLState());
+            run(connection, "ROLLBACK");
+            assertEquals(List.of(), run(connection, FILES));
+        }
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,9 +32,13 @@ class RestartTest {
     @TempDir
     private Path directory;
 
+    @TempDir
+    private Path others;
+
     private final HeldPorts ports = new HeldPorts(1);
     private final int port = ports.get(0);
     private StandaloneServer server;
+    private int replacements;
 
     /** How a program goes on in a transaction that had begun before the restart. */
     private enum GoingOn {
@@ -54,6 +59,13 @@ class RestartTest {
     private void restart() {
         server.close();
         start();
+    }
+
+    /** Replaces the server by one with its own data directory, as when a standby takes over the address. */
+    private void replace() {
+        server.close();
+        server = StandaloneServer.start(others.resolve("server" + replacements++),
+                NokvConfig.defaults().withPorts(null, port, 0, 0));
     }
 
     private Connection connect(Way way) throws SQLException {
@@ -118,13 +130,39 @@ class RestartTest {
     @ParameterizedTest
     @EnumSource(value = Way.class, names = {"OURS", "STOCK_JSON", "STOCK_PROTOBUF"})
     void aTransactionThatBeganWithAStatementFailsAsWell(Way way) throws SQLException {
+        assertBegunTransactionFails(way, this::restart);
+    }
+
+    @Test
+    void aTransactionThatBeganWithAStatementFailsOnAnotherServer() throws SQLException {
+        assertBegunTransactionFails(Way.STOCK_JSON, this::replace);
+    }
+
+    @Test
+    void aConnectionWhoseTransactionHasEndedContinuesOnAnotherServer() throws SQLException {
+        try (Connection c = connect(Way.STOCK_PROTOBUF); Statement s = c.createStatement()) {
+            s.execute("BEGIN");
+            replace();
+            assertEquals("08006",
+                    assertThrows(SQLException.class, () -> s.executeUpdate(INSERT.formatted("a"))).getSQLState());
+            s.execute("ROLLBACK");
+            s.execute("BEGIN");
+            s.executeUpdate(INSERT.formatted("b"));
+            s.execute("COMMIT");
+            assertEquals(1, count(c));
+            replace();
+            assertEquals(1, s.executeUpdate(INSERT.formatted("c")));
+        }
+    }
+
+    private void assertBegunTransactionFails(Way way, Runnable loseSession) throws SQLException {
         for (GoingOn how : List.of(GoingOn.STATEMENT, GoingOn.SAME_STATEMENT, GoingOn.PREPARED, GoingOn.BATCH,
                 GoingOn.QUERY, GoingOn.NOTHING)) {
             try (Connection c = connect(way); Statement old = c.createStatement()) {
                 PreparedStatement prepared = c.prepareStatement(INSERT.formatted("b"));
                 old.execute("BEGIN");
                 old.executeUpdate(INSERT.formatted("a"));
-                restart();
+                loseSession.run();
                 if (how != GoingOn.NOTHING) {
                     for (int i = 0; i < 2; i++) {
                         assertThrows(Exception.class, () -> goOn(how, c, old, prepared), way + " " + how);
