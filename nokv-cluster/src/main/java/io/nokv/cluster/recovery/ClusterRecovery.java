@@ -18,6 +18,7 @@ import io.nokv.kv.replica.NewRegions;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.kv.replica.WriteApplier;
+import io.nokv.kv.store.ChangeLog;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
@@ -239,6 +240,7 @@ public final class ClusterRecovery {
         Timestamp version = ReplicaCut.wholeTransactions(copy);
         ReplicaCut.Result cut = ReplicaCut.apply(copy, version == null ? Timestamp.MAX : version);
         ReplicaCopy.detach(copy, version != null && regions > 1);
+        ChangeLog.expireAll(copy);
         RestoreMarker.write(copy, true);
         ReplicaCopy.adopt(copy);
         WriteBatch batch = new WriteBatch();

@@ -58,7 +58,7 @@ public final class ChangeLog {
     }
 
     /**
-     * Invalidates the cursors above {@code version} in a restored copy that is not open yet. The copy's timestamp fence is ahead of its last commit, and
+     * Invalidates the cursors above {@code version} in a restored copy that is not open yet. The copy's timestamp fence is ahead of its last commit,
      * and the original store went on to commit below that fence.
      */
     public static void endAt(Engine copy, Timestamp version) {
@@ -68,6 +68,12 @@ public final class ChangeLog {
             copy.write(new WriteBatch().put(Family.LOCAL, FenceKey.TIMESTAMPS.key(), encode(first))
                     .put(Family.DEFAULT, ChangeKey.ofOpening(first), encode(version)), Durability.FSYNC);
         }
+    }
+
+    /** Invalidates all cursors in a copy that is not open yet, for when it is unknown which commits below its timestamp fence it lacks. */
+    public static void expireAll(Engine copy) {
+        Timestamp first = new Timestamp(new EngineFence(copy, FenceKey.TIMESTAMPS).load()).next();
+        copy.write(forget(first).put(Family.LOCAL, FenceKey.TIMESTAMPS.key(), encode(first)), Durability.FSYNC);
     }
 
     /** Adds the record that invalidates the cursors above {@code before} and below {@code first}. */

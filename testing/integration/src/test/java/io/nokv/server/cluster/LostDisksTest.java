@@ -28,8 +28,13 @@ import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.NodeFiles;
 import io.nokv.cluster.member.NodeIdentity;
 import io.nokv.cluster.recovery.ClusterRecovery;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MemberRole;
@@ -166,6 +171,42 @@ class LostDisksTest {
             assertTrue(ClusterIds.replaces(NodeIdentity.read(new RealVfs(image)).cluster(), own));
             assertTrue(Files.isDirectory(image.resolve(ClusterRecovery.SAVED + 1)));
             assertEquals(List.of("old"), names(image));
+        }
+    }
+
+    /** A survivor's timestamp fence is ahead of its last change, and the lost nodes may have committed in between. */
+    @Test
+    void theRecoveryOfOneRegionExpiresTheWatchCursors() {
+        try (TestCluster cluster = TestCluster.stopped(directory, 1)) {
+            cluster.start(1);
+            cluster.awaitReady();
+            Namespace before = cluster.node(1).database().namespace();
+            createFile(before, "kept");
+            before.createSession("default", "a commit without a change", 0);
+            long cursor = before.readVersion();
+            cluster.stop(1);
+
+            assertTrue(recover(cluster.data(1), "--yes").expect(ExitCode.OK).out().contains("regions: 1"));
+            cluster.start(1);
+            cluster.awaitReady();
+            Namespace after = cluster.node(1).database().namespace();
+            long first = createFile(after, "first");
+            createFile(after, "second");
+            assertEquals(Reason.WATCH_EXPIRED,
+                    assertThrows(NamespaceException.class, () -> nextName(after, cursor)).reason());
+            assertEquals(FileName.of("second"), nextName(after, first));
+        }
+    }
+
+    private static long createFile(Namespace namespace, String name) {
+        return namespace.apply(
+                new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of(name), NewInode.file(0644)), null)
+                .version();
+    }
+
+    private static FileName nextName(Namespace namespace, long cursor) {
+        try (Namespace.Watch watch = namespace.watchSubtree("default", Namespace.ROOT_INODE, cursor)) {
+            return watch.next(60_000).name();
         }
     }
 
