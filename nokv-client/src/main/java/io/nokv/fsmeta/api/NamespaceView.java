@@ -261,6 +261,19 @@ public interface NamespaceView extends AutoCloseable {
         return sessions(mount).stream().filter(session -> session.id() == id).findFirst().orElse(null);
     }
 
+    /**
+     * A file that has lost its last name and is still open.
+     *
+     * @param directories the directory of that name and its nearest ancestors at that time, nearest first; empty if an earlier release removed it
+     * @param sessions the sessions that have it open
+     */
+    record UnlinkedFile(List<Long> directories, List<Long> sessions) {}
+
+    /** Returns null unless the inode is an unlinked open file and the view shows the whole mount. */
+    default UnlinkedFile unlinkedFile(String mount, long inode) {
+        throw NamespaceException.notImplemented(this, "unlinkedFile");
+    }
+
     /** By inode and session. */
     default List<OpenFile> openFiles(String mount) {
         throw NamespaceException.notImplemented(this, "openFiles");

@@ -51,7 +51,7 @@ final class GuardedContents implements Contents {
             return all.contents().readAll(mount, inodes, version);
         }
         try (NamespaceView view = all.view(version)) {
-            SubtreeView part = new SubtreeView(view, mount, directories, rights.identity());
+            SubtreeView part = new SubtreeView(view, mount, directories, rights);
             List<Long> visible = inodes.stream().map(inode -> part.has(inode) ? inode : Long.valueOf(0)).toList();
             return rights.asUser(() -> all.contents().readAll(mount, visible, view.version()));
         }

@@ -84,7 +84,7 @@ final class GuardedNamespace implements LocalNamespace {
             return whole.get();
         }
         try (NamespaceView view = all.view(version)) {
-            return ofPart.apply(new SubtreeView(view, mount, directories, rights.identity()));
+            return ofPart.apply(new SubtreeView(view, mount, directories, rights));
         }
     }
 
@@ -643,7 +643,7 @@ final class GuardedNamespace implements LocalNamespace {
 
     /** Hides the session of another user from a user who cannot list it. */
     private FileLock shown(SubtreeView part, FileLock held) {
-        return held == null || part.isOwnSession(rights, held.session())
+        return held == null || part.isOwnSession(held.session())
                 ? held
                 : new FileLock(held.inode(), 0, held.owner(), held.kind(), held.type(), held.start(), held.end(),
                         held.token());

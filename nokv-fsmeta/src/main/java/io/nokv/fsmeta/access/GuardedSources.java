@@ -19,7 +19,7 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
             return all.sources().list(mount, version);
         }
         try (NamespaceView view = all.view(version)) {
-            SubtreeView part = new SubtreeView(view, mount, directories, rights.identity());
+            SubtreeView part = new SubtreeView(view, mount, directories, rights);
             return all.sources().list(mount, view.version()).stream().filter(source -> part.has(source.directory()))
                     .map(this::shown).toList();
         }
@@ -29,7 +29,7 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
     public Source change(String mount, long directory, SourceChange change) {
         Set<Long> directories = rights.requireRead(mount);
         try (NamespaceView view = GuardedNamespace.latest(all)) {
-            if (directories != null && !new SubtreeView(view, mount, directories, rights.identity()).has(directory)) {
+            if (directories != null && !new SubtreeView(view, mount, directories, rights).has(directory)) {
                 throw new NamespaceException(Reason.NOT_FOUND,
                         "directory " + directory + " does not exist in mount " + mount);
             }

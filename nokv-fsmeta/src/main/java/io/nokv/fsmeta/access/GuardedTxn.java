@@ -246,7 +246,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         if (directories == null) {
             return;
         }
-        SubtreeView part = new SubtreeView(now, mount, directories, rights.identity());
+        SubtreeView part = new SubtreeView(now, mount, directories, rights);
         List<Long> asked = inodes.stream().filter(inode -> !part.has(inode)).toList();
         for (Attributes attributes : now.batchGetAttr(mount, asked)) {
             // An inode that is absent was created by this transaction, or its removal makes the commit fail.

@@ -61,7 +61,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         }
         SubtreeView part = parts.get(mount);
         if (part == null || !part.isOf(directories, Rights.identity(user))) {
-            part = new SubtreeView(all, mount, directories, Rights.identity(user));
+            part = new SubtreeView(all, mount, directories, Rights.identity(user), rights::owns);
             parts.put(mount, part);
         }
         return part;
@@ -379,6 +379,11 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         boolean whole = part(mount) == null;
         Session found = all.session(mount, id);
         return whole || found != null && rights.owns(found.owner()) ? found : null;
+    }
+
+    @Override
+    public UnlinkedFile unlinkedFile(String mount, long inode) {
+        return part(mount) == null ? all.unlinkedFile(mount, inode) : null;
     }
 
     @Override

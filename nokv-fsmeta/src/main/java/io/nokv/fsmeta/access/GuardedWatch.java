@@ -74,7 +74,7 @@ final class GuardedWatch implements Watch {
             try (NamespaceView view = all.view(at)) {
                 if (view.batchGetAttr(mount, List.of(directory)).getFirst() != null) {
                     existed = true;
-                    if (!new SubtreeView(view, mount, granted, rights.identity()).lists(directory)) {
+                    if (!new SubtreeView(view, mount, granted, rights).lists(directory)) {
                         return false;
                     }
                 }

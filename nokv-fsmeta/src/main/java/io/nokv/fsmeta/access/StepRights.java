@@ -213,7 +213,7 @@ final class StepRights implements StepGuard {
         }
         SubtreeView part = parts.get(mount);
         if (part == null || !part.isOf(directories, rights.identity())) {
-            part = new SubtreeView(view, mount, directories, rights.identity());
+            part = new SubtreeView(view, mount, directories, rights);
             parts.put(mount, part);
         }
         return part;

@@ -21,6 +21,7 @@ import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.NamespaceView.PathFilter;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
+import io.nokv.fsmeta.api.NamespaceView.UnlinkedFile;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -50,7 +52,8 @@ import java.util.stream.LongStream;
 
 /**
  * The part of a mount that a user may see, at one version: some directories with everything below them. Membership is decided by inodes, so names
- * play no part. A removed tree counts as being where it was removed. Safe for one thread at a time.
+ * play no part. A removed tree counts as being where it was removed. So does an unlinked file while the user has it open. Safe for one
+ * thread at a time.
  *
  * <p>With an identity, the trash and the entries of a directory that it may not list are hidden. A lookup by name needs only the right to search,
  * as in Linux. An inode that was {@linkplain #reached reached} by name is visible in this view from then on.
@@ -61,6 +64,7 @@ final class SubtreeView {
     private final NamespaceView all;
     private final String mount;
     private final Set<Long> granted;
+    private final LongPredicate isUser;
     /** Null when modes do not count. */
     private final ModeBits modes;
     private final BoundedCache<Long, Boolean> listable = new BoundedCache<>(MAX_LISTABLE_BYTES,
@@ -77,8 +81,16 @@ final class SubtreeView {
     /** The directories of the latest path, or null. */
     private CachedAncestors onPath;
 
-    /** @param who null: modes do not count */
-    SubtreeView(NamespaceView all, String mount, Set<Long> granted, Identity who) {
+    SubtreeView(NamespaceView all, String mount, Set<Long> granted, Rights rights) {
+        this(all, mount, granted, rights.identity(), rights::owns);
+    }
+
+    /**
+     * @param who null: modes do not count
+     * @param isUser tests whether the owner of a session is the user
+     */
+    SubtreeView(NamespaceView all, String mount, Set<Long> granted, Identity who, LongPredicate isUser) {
+        this.isUser = isUser;
         this.modes = who == null ? null : new ModeBits(all, mount, who);
         this.all = all;
         this.mount = mount;
@@ -135,12 +147,23 @@ final class SubtreeView {
         return all.batchGetAttr(mount, List.of(inode)).getFirst();
     }
 
-    /** Whether the inode is one of the directories or has a name below one. */
+    /** Returns whether the inode is one of the directories, has a name below one, or has lost its last name there and is open for the user. */
     boolean has(long inode) {
         if (Inodes.mayBeDirectory(inode)) {
             return visible.contains(inode);
         }
-        return inode > 0 && (isRoot(inode) || all.parentsOf(mount, inode).stream().anyMatch(this::lists));
+        if (inode <= 0 || isRoot(inode)) {
+            return inode > 0;
+        }
+        List<Long> parents = all.parentsOf(mount, inode);
+        return parents.isEmpty() ? hasUnlinked(inode) : parents.stream().anyMatch(this::lists);
+    }
+
+    /** An open session alone grants nothing, because the file may have left the user's part before it was unlinked. */
+    private boolean hasUnlinked(long inode) {
+        UnlinkedFile file = all.unlinkedFile(mount, inode);
+        return file != null && file.sessions().stream().anyMatch(this::isOwnSession)
+                && file.directories().stream().filter(this::exists).limit(1).anyMatch(this::lists);
     }
 
     /** Whether the entries of a directory are there. */
@@ -524,9 +547,9 @@ final class SubtreeView {
         return all.snapshots(mount).stream().filter(snapshot -> has(snapshot.rootInode())).toList();
     }
 
-    boolean isOwnSession(Rights rights, long id) {
+    boolean isOwnSession(long id) {
         Session session = all.session(mount, id);
-        return session != null && rights.owns(session.owner());
+        return session != null && isUser.test(session.owner());
     }
 
     /** Returns the user's own sessions. */

@@ -387,6 +387,11 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
+    public final UnlinkedFile unlinkedFile(String mount, long inode) {
+        return call(() -> OpenFiles.unlinked(reads(mount), inode));
+    }
+
+    @Override
     public final List<OpenFile> openFiles(String mount) {
         return call(() -> {
             NamespaceReads reads = reads(mount);

@@ -85,7 +85,7 @@
  *
  * <p>Three more directories have no dentry and a whole I row, the roots of the trash: {@link io.nokv.fsmeta.record.Inodes#TRASH} has what was
  * removed as a tree and can be restored, {@link io.nokv.fsmeta.record.Inodes#RECLAIMED} what goes entry by entry, and
- * {@link io.nokv.fsmeta.record.Inodes#ORPHANS} open files that lost their last name. They are numbered from the end, which no group reaches, and made when they are first needed. Scans of the mount pass over what is below them.
+ * {@link io.nokv.fsmeta.record.Inodes#ORPHANS} open files that lost their last name, each named by its inode and its former directories. They are numbered from the end, which no group reaches, and made when they are first needed. Scans of the mount pass over what is below them.
  *
  * <p>An inode is <em>charged</em> in one directory, its home: a directory and a file with one name in their parent, a
  * hard-linked inode in the parent kept in its I row. S counts what is charged in its directory. The sum over a directory

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView.UnlinkedFile;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.EntryBatch;
@@ -25,6 +26,7 @@ import io.nokv.fsmeta.record.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Open and Close, and what becomes of an open file that loses its last name: it moves to {@link Inodes#ORPHANS}, where it goes with its last
@@ -34,6 +36,9 @@ import java.util.SortedMap;
  * So of two at once one runs again, and further openings of an open file do not conflict. The first opening creates the counter, and the last close deletes it.
  */
 public final class OpenFiles {
+    /** The number of former directories in the name of an unlinked file. The name has at most 255 bytes. */
+    private static final int MAX_FORMER_DIRECTORIES = 10;
+
     private OpenFiles() {}
 
     static MutationResult open(MountChanges m, Mutation.Open o) {
@@ -144,12 +149,36 @@ public final class OpenFiles {
     }
 
     /** The file has no name from now on. It counts for the mount's quota, and for those of directories no more. */
-    static void orphan(MountChanges m, Effects effects, long inode, InodeBody body) {
-        FileName name = FileName.of(Long.toString(inode));
+    static void orphan(MountChanges m, Effects effects, long inode, long parent, InodeBody body) {
+        FileName name = orphanName(m, inode, parent);
         m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Located(Inodes.ORPHANS, name).encode());
         m.txn.insert(Keys.dentry(m.mount, Inodes.ORPHANS, name),
                 new DentryRecord.Embedded(inode, m.touched(body)).encode(Inodes.ORPHANS));
         effects.entries(Inodes.ORPHANS, 1, false).charge(Inodes.ORPHANS, body.size());
+    }
+
+    /** Returns "inode.parent.grandparent...". Grants need the ancestors, because the parent may be removed while the file is open. */
+    private static FileName orphanName(MountChanges m, long inode, long parent) {
+        StringBuilder name = new StringBuilder().append(inode);
+        long directory = parent;
+        for (int i = 0; i < MAX_FORMER_DIRECTORIES && directory != 0 && !Inodes.isTrash(directory); i++) {
+            name.append('.').append(directory);
+            directory = Inodes.isRoot(directory) ? 0 : m.changes.shared.ancestors.parentOf(m.reads, directory);
+        }
+        return FileName.of(name.toString());
+    }
+
+    /** Returns null unless the inode is an open file without a name. */
+    public static UnlinkedFile unlinked(NamespaceReads reads, long inode) {
+        FoundInode found = reads.inode(inode);
+        if (found == null || !(found.record() instanceof InodeRecord.Located at) || at.parent() != Inodes.ORPHANS) {
+            return null;
+        }
+        List<Long> sessions = new ArrayList<>();
+        PrefixScan.forEach(reads.view, Keys.openFiles(reads.mount, inode),
+                (key, _) -> sessions.add(((RowKey.OpenFile) RowKey.parse(key)).session()));
+        return new UnlinkedFile(Stream.of(at.name().escaped().split("\\.")).skip(1).map(Long::valueOf).toList(),
+                sessions);
     }
 
     /** Prepares a mount for its first session. */

@@ -28,7 +28,7 @@ final class Removal {
         m.pathsChanged(dentry.inode(), dentry.record().type());
         return switch (dentry.record()) {
             case DentryRecord.Embedded e -> {
-                ofInode(m, effects.discharge(dentry.parent(), e.body().size()), e.inode(), e.body());
+                ofInode(m, effects.discharge(dentry.parent(), e.body().size()), e.inode(), dentry.parent(), e.body());
                 yield true;
             }
             case DentryRecord.Remote r -> ofLink(m, effects, r.inode(), dentry.parent(), dentry.name());
@@ -36,9 +36,9 @@ final class Removal {
     }
 
     /** The last name went; whoever has the file open keeps the rest. */
-    private static void ofInode(MountChanges m, Effects effects, long inode, InodeBody body) {
+    private static void ofInode(MountChanges m, Effects effects, long inode, long parent, InodeBody body) {
         if (OpenFiles.isOpen(m, inode)) {
-            OpenFiles.orphan(m, effects, inode, body);
+            OpenFiles.orphan(m, effects, inode, parent, body);
             return;
         }
         m.txn.delete(Keys.inode(m.mount, inode));
@@ -52,7 +52,7 @@ final class Removal {
         m.txn.delete(Keys.linkName(m.mount, inode, parent, name));
         LinkedScopes.afterNameRemoved(m, effects, inode, before, parent);
         if (before.links() == 1) {
-            ofInode(m, effects.chargeLinked(before.home(), -before.body().size(), -1), inode, before.body());
+            ofInode(m, effects.chargeLinked(before.home(), -before.body().size(), -1), inode, parent, before.body());
             return true;
         }
         InodeBody body = m.touched(before.body());

@@ -25,12 +25,17 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
     }
 
     static TestMount on(Path mountPoint, Namespace client, Path blobDirectory, Duration timeout) throws IOException {
+        return on(mountPoint, client, Namespace.ROOT_INODE, blobDirectory, timeout);
+    }
+
+    static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout)
+            throws IOException {
         assumeMountable();
         RetryingNamespace server = new RetryingNamespace(client, timeout);
         MountContents contents = MountContents.open(server.namespace(), MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
         try {
-            return new TestMount(FuseMount.mount(server, MountedNamespace.MOUNT, Namespace.ROOT_INODE, contents,
+            return new TestMount(FuseMount.mount(server, MountedNamespace.MOUNT, root, contents,
                     Files.createDirectories(mountPoint)), contents);
         } catch (IOException e) {
             contents.close();

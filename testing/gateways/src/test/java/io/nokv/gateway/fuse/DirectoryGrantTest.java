@@ -1,0 +1,47 @@
+package io.nokv.gateway.fuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.gateway.SecuredServer;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A mount of a user who has a grant on one directory only. */
+@Tag(Tier.INTEGRATION)
+class DirectoryGrantTest {
+    @Test
+    void anUnlinkedTemporaryFileIsWrittenAndRead(@TempDir Path scratch) throws IOException {
+        TestMount.assumeMountable();
+        Path mounted = scratch.resolve("mounted");
+        try (SecuredServer server = new SecuredServer(scratch, MountStorage.NONE)) {
+            server.createUser("ada", "/home", Privilege.WRITE);
+            long home = server.namespace().stat(SecuredServer.MOUNT, EntryPath.of("/home"), 0).entry().inode();
+            try (NamespaceClient client = NamespaceClient.connect(server.options("ada", SecuredServer.PASSWORD));
+                    TestMount _ = TestMount.on(mounted, client, home, scratch.resolve("blobs"),
+                            Duration.ofMinutes(1))) {
+                Path temporary = Files.createDirectory(mounted.resolve("tmp")).resolve("f");
+                try (RandomAccessFile file = new RandomAccessFile(temporary.toFile(), "rw")) {
+                    file.writeBytes("before, ");
+                    Files.delete(temporary);
+                    Files.delete(temporary.getParent());
+                    file.writeBytes("after, cut");
+                    file.getFD().sync();
+                    file.setLength("before, after".length());
+                    file.seek(0);
+                    assertEquals("before, after", file.readLine());
+                }
+            }
+        }
+    }
+}
