@@ -9,12 +9,19 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cluster.ClusterNode;
+import io.nokv.server.config.ClusterSection;
+import io.nokv.server.config.NokvConfig;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which directories become databases. */
 class DataDirectoryTest {
@@ -56,6 +63,21 @@ class DataDirectoryTest {
         NokvException e = assertThrows(NokvException.class, () -> Database.open(data, DatabaseOptions.defaults()));
         assertEquals(FailureCode.UNSUPPORTED_VERSION, e.code());
         assertTrue(e.getMessage().contains("nokv 99"), e.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nokv 99\n", "nokv 99 node\n"})
+    void aClusterNodeRejectsAnUnknownFormatAndChangesNothing(String format) throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Path marker = Files.writeString(data.resolve("nokv.format"), format);
+        try (ServerSocket reserved = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0)
+                    .withCluster(new ClusterSection(null, null, "127.0.0.1:" + reserved.getLocalPort(), null));
+            NokvException e = assertThrows(NokvException.class, () -> ClusterNode.start(data, config).close());
+            assertEquals(format, Files.readString(marker));
+            assertFalse(Files.exists(data.resolve(DataDirectory.ENGINE)));
+            assertEquals(FailureCode.UNSUPPORTED_VERSION, e.code());
+        }
     }
 
     @Test

@@ -266,12 +266,25 @@ public final class DataDirectory {
         NODE
     }
 
-    /** What {@code directory} holds. */
+    /**
+     * Returns what {@code directory} holds.
+     *
+     * @throws NokvException UNSUPPORTED_VERSION if this release does not know its format
+     */
     public static Kind kindOf(Path directory) {
         if (!holdsDatabase(directory)) {
             return Kind.NONE;
         }
-        return isNode(new RealVfs(directory)) ? Kind.NODE : Kind.ONE_MACHINE;
+        String format = format(new RealVfs(directory));
+        requireKnown(format, directory.toString());
+        return NODE_FORMATS.contains(format) ? Kind.NODE : Kind.ONE_MACHINE;
+    }
+
+    private static void requireKnown(String format, String shown) {
+        if (!isKnown(format)) {
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the data directory " + shown
+                    + " has a format that this release does not support: " + format.strip());
+        }
     }
 
     /** The directory is that of a node, in the present layout, from now on. To be called while the engine is open, which keeps other processes out. */
@@ -291,10 +304,7 @@ public final class DataDirectory {
                                 + " URL or --addr"
                         : " contains a single-server database, but this server is configured as a cluster node"));
             }
-            if (!isKnown(format)) {
-                throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the data directory " + shown
-                        + " has a format that this release does not support: " + format.strip());
-            }
+            requireKnown(format, shown);
             return false;
         }
         Optional<String> other = EmptyDirectory.firstForeignName(vfs, FORMAT_FILE);
