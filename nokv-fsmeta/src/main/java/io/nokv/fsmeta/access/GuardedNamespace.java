@@ -92,8 +92,11 @@ final class GuardedNamespace implements LocalNamespace {
     private <T> T change(Collection<String> mounts, Supplier<T> change) {
         CallContext context = CallContext.current().withActor(rights.principal().isEmpty() ? null : actor);
         mounts.forEach(rights::requireRead);
+        // A token is valid for all mounts, but sync reports no loss to a user who sees only a part of one.
+        boolean mustBeDurable = context.asyncLeader() != 0
+                && mounts.stream().anyMatch(mount -> rights.changeable(mount) != null);
         try {
-            return context.call(() -> rights.asUser(change));
+            return (mustBeDurable ? context.withAsyncLeader(0) : context).call(() -> rights.asUser(change));
         } catch (NamespaceException e) {
             throw StepRights.shown(rights, mounts, e);
         }

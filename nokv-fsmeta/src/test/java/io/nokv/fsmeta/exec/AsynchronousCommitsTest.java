@@ -11,6 +11,7 @@ import io.nokv.base.vfs.ForwardingFile;
 import io.nokv.base.vfs.ForwardingVfs;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
+import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -19,6 +20,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.AsynchronousCommits;
@@ -206,6 +208,30 @@ class AsynchronousCommitsTest {
                 .flatMap(i -> Stream.of(early.get(i), durable.get(i).join()))
                 .collect(Collectors.toSet()).size());
         assertEquals(40, names(client, directory).size());
+    }
+
+    /** Sync reports no loss to such a user, so none must be possible. */
+    @Test
+    void theChangeOfAUserWithADirectoryGrantIsDurableDespiteAToken() {
+        long home = namespace.apply(makeDirectory("home"), null).entry().inode();
+        namespace.registerMount("own");
+        namespace.users().create("root", null, true);
+        namespace.users().create("ada", null, false);
+        namespace.users().grant("ada", "own", ROOT, Privilege.WRITE);
+        namespace.users().grant("ada", MOUNT, home, Privilege.WRITE);
+        Namespace ada = new AccessControl(namespace, false).as("ada");
+        CallContext context = CallContext.PLAIN.withAsyncLeader(ada.sync("own", 0, 0));
+        warmUp(home);
+        disk.hold();
+        CompletableFuture<Long> version = new CompletableFuture<>();
+        Thread writer = Thread.ofPlatform().daemon()
+                .start(() -> version.complete(context.call(() -> ada.apply(create(home, "f"), null)).version()));
+        Await.until("the commit to wait for the disk", () -> disk.gate.hasQueuedThreads()
+                && (writer.getState() == Thread.State.WAITING || !writer.isAlive()));
+        boolean wasAcknowledged = version.isDone();
+        disk.release();
+        assertFalse(wasAcknowledged);
+        assertTrue(version.join() <= namespace.readVersion());
     }
 
     @Test
