@@ -58,7 +58,11 @@ public final class BucketImport {
     public long run(String mount, byte[] path) {
         String startAfter = checkpoint(TargetDirectory.existing(namespace, mount, path, true).progress());
         BucketListing.Page page = s3.list(source, startAfter, null);
-        if (startAfter == null && page.items().isEmpty() && page.nextToken() == null && !source.key().isEmpty()) {
+        // A page is empty if it has only old versions and delete markers.
+        while (page.items().isEmpty() && page.nextToken() != null) {
+            page = s3.list(source, null, page.nextToken());
+        }
+        if (startAfter == null && page.items().isEmpty() && !source.key().isEmpty()) {
             throw new InputException("there is no object below " + source + "; check the prefix");
         }
         TargetDirectory target = TargetDirectory.existing(namespace, mount, path, options.dryRun());

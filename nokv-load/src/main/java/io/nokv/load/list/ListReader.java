@@ -53,6 +53,11 @@ public final class ListReader {
         return rows;
     }
 
+    /** Returns the number of rows that were skipped as old versions or delete markers. */
+    public long obsoleteRows() {
+        return obsoleteRows;
+    }
+
     /** Returns the line at which an export ended although it announced more lines, or 0. */
     public long truncatedAt() {
         return truncatedAt;

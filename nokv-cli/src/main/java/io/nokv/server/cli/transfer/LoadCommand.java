@@ -132,6 +132,10 @@ public final class LoadCommand implements Callable<Integer> {
                             + ", which has \"last\": false")
                     + "; export it again, or pass --partial to load it as it is");
         }
+        if (!partial && write.delete && reader.obsoleteRows() == reader.rows()) {
+            throw new InputException("nothing was changed: the list has only old versions and delete markers, so "
+                    + "--delete would remove every entry; check the list, or pass --partial to load it as it is");
+        }
         reader.finish();
     }
 

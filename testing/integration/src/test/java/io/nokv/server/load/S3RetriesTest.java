@@ -106,4 +106,16 @@ class S3RetriesTest {
         String unreachable = run("import", "s3://bucket/tree").expect(3).err();
         assertFalse((missing + unreachable).contains("retrying"), missing + unreachable);
     }
+
+    @Test
+    void aPrefixWithOnlyEmptyPagesDeletesNothing() {
+        run("import", "s3://bucket/tree").expect(0);
+        // The pages of a versioned bucket are empty if they have only delete markers.
+        HttpHandler emptyPage = body("<ListBucketResult><IsTruncated>true</IsTruncated>"
+                + "<NextContinuationToken>a</NextContinuationToken></ListBucketResult>");
+        s3.script.addAll(List.of(emptyPage, emptyPage));
+        assertContains(run("import", "s3://bucket/gone", "--delete").expect(1).err(), "there is no object below");
+        s3.script.addAll(List.of(emptyPage, emptyPage));
+        assertContains(run("import", "s3://bucket/tree", "--delete").expect(0).out(), "0 deleted, 100 unchanged");
+    }
 }

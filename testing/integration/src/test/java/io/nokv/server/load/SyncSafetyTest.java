@@ -112,6 +112,17 @@ class SyncSafetyTest {
     }
 
     @Test
+    void aListOfOnlyDeleteMarkersIsEmpty() {
+        String markers = "bucket,key,is_latest,is_delete_marker\nb,b.txt,true,true\nb,b.txt,false,false\n";
+        load(LIST).expect(0);
+        assertTrue(load(markers, "--sync", "--delete").expect(1).err().contains("pass --partial"));
+        load(markers, "--sync").expect(0);
+        assertEquals(List.of("a", "b.txt"), names(Namespace.ROOT_INODE));
+        load(markers, "--sync", "--delete", "--partial").expect(0);
+        assertEquals(List.of(), names(Namespace.ROOT_INODE));
+    }
+
+    @Test
     void oneMatchOrADeclaredFormatAllowsDeletions() {
         load(LIST, "--sync", "--delete").expect(0);
         load("b.txt\nc.txt\n", "--sync", "--delete").expect(0);
