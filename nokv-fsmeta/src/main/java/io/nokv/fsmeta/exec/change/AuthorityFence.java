@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.SourceRecord;
@@ -65,6 +66,12 @@ public record AuthorityFence(MountChanges m, long era) {
                             + m.reads.mountName);
         }
         m.txn.check(key);
+        // Only a move can nest two sources, because a claim that would do so is rejected.
+        Memo<Boolean> verified = m.changes.shared.ancestors.memo(AncestorCache.Fact.NO_NESTED_SOURCE, m.reads);
+        if (verified.get(era) == null) {
+            SourceTable.requireNoneNested(m.reads, era);
+            verified.put(era, true);
+        }
     }
 
     /** A directory is within its own authority, a file within those of all its names. */

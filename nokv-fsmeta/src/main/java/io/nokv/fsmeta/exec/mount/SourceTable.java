@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.mount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -143,6 +144,20 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         }
         txn.addsData();
         txn.put(SourceRecord.creationKey(reads.mount), MarkerRecord.encode(RowKind.SOURCE));
+    }
+
+    /** Throws FENCED if another followed directory has been moved below that of the follower with this token. The follower would delete it. */
+    public static void requireNoneNested(NamespaceReads reads, long token) {
+        Map<Long, SourceRecord> rows = rows(reads);
+        long own = rows.entrySet().stream().filter(row -> row.getValue().token == token).map(Map.Entry::getKey)
+                .findFirst().orElse(0L);
+        for (long other : rows.keySet()) {
+            if (other != own && isInTree(reads, other) && isBelow(reads, other, own)) {
+                throw new NamespaceException(Reason.FENCED, "the follower cannot change its directory, because "
+                        + NameEscapes.escape(reads.pathOf(other))
+                        + " follows another source; move that directory out, or call drop_source for it");
+            }
+        }
     }
 
     private static boolean isBelow(NamespaceReads reads, long directory, long ancestor) {

@@ -33,6 +33,8 @@ public final class AncestorCache {
         public static final Fact<long[]> QUOTA_SCOPES = new Fact<>(Topic.SETTINGS, long[].class);
         /** The nearest directory at or above it that has a subtree authority, or 0. */
         public static final Fact<Long> AUTHORITY = new Fact<>(Topic.SETTINGS, Long.class);
+        /** True if a followed directory contains no other one. The key is the token of its follower. */
+        public static final Fact<Boolean> NO_NESTED_SOURCE = new Fact<>(Topic.MOVES, Boolean.class);
 
         private final Topic topic;
         private final Class<T> type;
