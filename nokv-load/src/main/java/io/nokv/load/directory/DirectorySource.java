@@ -201,6 +201,14 @@ final class DirectorySource implements TreeSource {
         return moved == null || isEmpty ? absent : moved.unlabelled(absent);
     }
 
+    @Override
+    public void overwrites(PathEntry entry) {
+        MovedLabels moved = labels;
+        if (moved != null) {
+            moved.overwritten(entry.path);
+        }
+    }
+
     /** As in rsync, nothing more is deleted after a failure. */
     @Override
     public boolean confirmDeletion() {

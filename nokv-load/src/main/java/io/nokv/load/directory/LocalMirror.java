@@ -85,7 +85,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final Map<String, Absence> absences = new LinkedHashMap<>();
 
     /** Not null during a comparison. */
-    private @Nullable MovedLabels labels;
+    private volatile @Nullable MovedLabels labels;
     private boolean followsLoss;
     /** Whether a write has exceeded a limit since the start of the last comparison. */
     private boolean lacksEntries;
@@ -398,6 +398,14 @@ public final class LocalMirror implements Mirror, TreeSource {
     @Override
     public void conflict(PathEntry entry, String cause) {
         failed(cause);
+    }
+
+    @Override
+    public void overwrites(PathEntry entry) {
+        MovedLabels moved = labels;
+        if (moved != null) {
+            moved.overwritten(entry.path);
+        }
     }
 
     @Override

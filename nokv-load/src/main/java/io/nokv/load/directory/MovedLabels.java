@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries labels across the renames that a comparison sees as a deletion and a creation. An absent entry with labels is kept until the comparison ends.
  * Its labels then go to the new entry with the same type, size, mtime, mode and owner. If several entries share those, a pair must have a longer common
- * end of their paths than either has with any other entry. Thread-safe.
+ * end of their paths than either has with any other entry. An entry also counts as new if the comparison has overwritten those attributes. Thread-safe.
  */
 final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
@@ -41,7 +41,8 @@ final class MovedLabels implements AutoCloseable {
     /**
      * An absent or a new entry.
      *
-     * @param millis the time of its last change if it is absent, and otherwise that of its creation
+     * @param millis the time of its last change if it is absent, and otherwise that of its creation, or of the start of the comparison that has
+     *            overwritten it
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Candidate(byte[] key, boolean isNew, long millis, long inode, long ctimeNs, List<Xattr> labels) {}
@@ -49,6 +50,10 @@ final class MovedLabels implements AutoCloseable {
     private final TreeEdits edits;
     private final ExternalSorter candidates;
     private final ExternalSorter kept;
+    /** The paths of the overwritten entries. It has its own lock, because {@link #finish} waits for writers that report such entries. */
+    private final ExternalSorter overwritten;
+    /** Guarded by {@link #overwritten}. */
+    private boolean acceptsOverwritten = true;
     private final long startMillis;
     /** No entry that was created before this time can be the new name of a labelled one. */
     private long earliestMillis;
@@ -61,6 +66,7 @@ final class MovedLabels implements AutoCloseable {
         this.edits = edits;
         this.candidates = new ExternalSorter(scratch, SORT_BYTES);
         this.kept = new ExternalSorter(scratch, SORT_BYTES);
+        this.overwritten = new ExternalSorter(scratch, SORT_BYTES);
         this.startMillis = millisOf(version);
         this.earliestMillis = startMillis;
     }
@@ -96,6 +102,15 @@ final class MovedLabels implements AutoCloseable {
             }
         }
         return deletable;
+    }
+
+    /** Records an entry that was updated in place, because a labelled entry may have been moved over it. */
+    void overwritten(byte[] path) {
+        synchronized (overwritten) {
+            if (acceptsOverwritten) {
+                overwritten.add(path, path.length, path.length);
+            }
+        }
     }
 
     /** A user who is subject to POSIX permissions cannot list whole trees. */
@@ -161,6 +176,10 @@ final class MovedLabels implements AutoCloseable {
             return;
         }
         if (!hasScanned) {
+            synchronized (overwritten) {
+                acceptsOverwritten = false;
+            }
+            inBatches(overwritten, this::addOverwritten);
             Map<String, Entry> stored = edits.find(roots);
             for (String root : roots) {
                 if (edits.directory(stored, root) != 0) {
@@ -170,15 +189,29 @@ final class MovedLabels implements AutoCloseable {
             hasScanned = true;
         }
         copyLabels();
+        inBatches(kept, remove);
+    }
+
+    private static void inBatches(ExternalSorter sorted, Consumer<List<String>> visitor) {
         List<String> paths = new ArrayList<>();
-        for (ExternalSorter.Cursor cursor = kept.cursor(); cursor.next();) {
+        for (ExternalSorter.Cursor cursor = sorted.cursor(); cursor.next();) {
             paths.add(BytePaths.of(cursor.key()));
             if (paths.size() == BATCH) {
-                remove.accept(List.copyOf(paths));
+                visitor.accept(List.copyOf(paths));
                 paths.clear();
             }
         }
-        remove.accept(paths);
+        visitor.accept(paths);
+    }
+
+    private void addOverwritten(List<String> paths) {
+        Map<String, Entry> stored = edits.find(paths);
+        for (String path : paths) {
+            Entry entry = stored.get(path);
+            if (entry != null) {
+                add(path, entry.attributes(), true, startMillis, List.of());
+            }
+        }
     }
 
     private void addIfNew(String root, TreePage.Item item) {
@@ -261,5 +294,9 @@ final class MovedLabels implements AutoCloseable {
     public synchronized void close() {
         candidates.close();
         kept.close();
+        synchronized (overwritten) {
+            acceptsOverwritten = false;
+            overwritten.close();
+        }
     }
 }

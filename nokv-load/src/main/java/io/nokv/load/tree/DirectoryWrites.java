@@ -159,6 +159,7 @@ final class DirectoryWrites {
         if (stored == null) {
             planner.completeNew(directory, entry);
         } else if (differs || (isTop && !context.options().sync())) {
+            context.noteIfOverwritten(entry, stored);
             // Without --sync, an unchanged mtime does not show that the other times are set.
             planner.setAttributes(directory.inode, entry);
         } else if (directory.changed) {

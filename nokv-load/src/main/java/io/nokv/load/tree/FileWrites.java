@@ -181,6 +181,7 @@ final class FileWrites implements Runnable {
             } else if (stored.type() == FileType.FILE && FileContents.isOutdated(content, stored.size(), size)) {
                 planner.clearContent(stored.inode(), size, entry);
             }
+            context.noteIfOverwritten(entry, stored);
             planner.setAttributes(stored.inode(), entry);
         } else {
             context.counters().unchanged.increment();

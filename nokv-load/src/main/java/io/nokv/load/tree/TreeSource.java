@@ -42,6 +42,9 @@ public interface TreeSource {
         return absent;
     }
 
+    /** Receives an entry that overwrites the size, mtime, mode or owner of a stored one. Another file may have been moved to its path. */
+    default void overwrites(PathEntry entry) {}
+
     /** Returns whether the source now passes only a few entries of each directory, so that listing the stored directories would not pay. Such a source prunes no directory. */
     default boolean isSparse() {
         return false;

@@ -96,6 +96,13 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
                 && source.isOtherCtime(entry.get(EntryField.CTIME, stored.ctimeNs()), stored.ctimeNs());
     }
 
+    /** Calls {@link TreeSource#overwrites} if it applies to the update of a stored entry. */
+    void noteIfOverwritten(PathEntry entry, Attributes stored) {
+        if (entry.path.length > 0 && EntryPlanner.differs(entry, stored)) {
+            source.overwrites(entry);
+        }
+    }
+
     /** Returns the stored extended attributes by inode. */
     Map<Long, List<Xattr>> readXattrs(List<Long> inodes) {
         Map<Long, List<Xattr>> xattrs = new HashMap<>();

@@ -57,6 +57,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A followed directory equals a fresh import of its tree, and keeps its labels. */
 @Tag(Tier.INTEGRATION)
@@ -104,7 +106,12 @@ class LocalFollowTest {
     }
 
     private Running start(Watching watching, String events, boolean deletes, Hints hints) {
-        Follower follower = new Follower(namespace, TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
+        return start(TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false), watching, events, deletes,
+                hints);
+    }
+
+    private Running start(TargetDirectory target, Watching watching, String events, boolean deletes, Hints hints) {
+        Follower follower = new Follower(namespace, target,
                 new Follower.Settings(MOUNT, "/", "file://" + source, events, "f" + followers.size(), 3_600_000,
                         LEASE_MILLIS, new LoadOptions(true, deletes, false, 50, 2)),
                 context -> new LocalMirror(options(MOUNT), watching, context, LocalFile.temporarySpace()), hints,
@@ -266,6 +273,25 @@ class LocalFollowTest {
         assertEquals(0, new TreeImport(namespace, options(MOUNT)).run().updated());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aComparisonKeepsTheLabelsOfEntriesThatWereMovedOverOthers(boolean follows) throws Exception {
+        shell("""
+                mkdir next current; echo 1 > next/x; echo 22 > current/x; touch -d 2020-01-01 next
+                echo 333 > new; echo 4444 > old; echo 55555 > gone; cp -p gone twin""");
+        new TreeImport(namespace, options(MOUNT)).run();
+        label("next", "next/x", "new", "old", "gone", "twin");
+        shell("rm -r current gone; mv next current; mv new old");
+        if (follows) {
+            start(Watching.ALL_CHANGES, "inotify", true, new Hints());
+            catchUp(true);
+        } else {
+            new TreeImport(namespace, options(MOUNT)).run();
+        }
+        assertEqualsImport();
+        assertEquals(Map.of("current/", "next", "current/x", "next/x", "old", "new", "twin", "twin"), labels());
+    }
+
     @Test
     void labelsSurviveAnUpdateThatEndsAHardLink() throws Exception {
         shell("echo 1 > grown; ln grown link; echo 22 > replaced; ln replaced backup");
@@ -394,6 +420,36 @@ class LocalFollowTest {
                     .change(MOUNT, directoryOfSource, new SourceChange.Claim("s3://b/", "none", "x", LEASE_MILLIS)))
                     .reason());
         }
+    }
+
+    @Test
+    void aFollowerChangesNothingWhileItsDirectoryContainsAnotherFollowedOne() throws Exception {
+        shell("touch file");
+        TargetDirectory outer = TargetDirectory.existing(namespace, MOUNT, "/outer".getBytes(UTF_8), false);
+        long inner = TargetDirectory.existing(namespace, MOUNT, "/top/inner".getBytes(UTF_8), false).inode();
+        Hints hints = start(outer, Watching.NONE, "stdin", false, new Hints()).hints;
+        Await.until("the file is imported", () -> items(MOUNT).size() == 4);
+        long token = namespace.sources()
+                .change(MOUNT, inner, new SourceChange.Claim("s3://b/", "none", "other", LEASE_MILLIS)).lease().token();
+        FileName top = FileName.of("top");
+        namespace.apply(
+                new Mutation.Rename(MOUNT, ROOT, top, MOUNT, outer.inode(), top, Mutation.RenameMode.NO_REPLACE),
+                null);
+        shell("touch later");
+        hints.lose();
+        Await.until("the follower has found the directory", () -> namespace.sources().list(MOUNT, 0).size() == 1
+                || notices.stream().anyMatch(text -> text.contains("/outer/top/inner follows another source")));
+        assertEquals(inner, inode("outer/top/inner"));
+        CallContext.current().withEra(token).call(
+                () -> namespace.apply(new Mutation.Create(MOUNT, inner, FileName.of("own"), NewInode.file(0644)),
+                        null));
+
+        namespace.apply(
+                new Mutation.Rename(MOUNT, outer.inode(), top, MOUNT, ROOT, top, Mutation.RenameMode.NO_REPLACE),
+                null);
+        Await.until("the follower has resumed",
+                () -> items(MOUNT).stream().map(item -> BytePaths.of(item.key())).toList()
+                        .equals(List.of("outer/", "outer/file", "outer/later", "top/", "top/inner/", "top/inner/own")));
     }
 
     @Test
