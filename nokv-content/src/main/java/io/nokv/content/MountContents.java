@@ -1,7 +1,9 @@
 package io.nokv.content;
 
+import io.nokv.content.store.BlobStore;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.ContentPage;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -172,6 +175,29 @@ public final class MountContents implements AutoCloseable {
     public void startCollecting() throws IOException {
         new Conversion(this).convertLegacyFiles();
         repeat("delete the released blobs", RELEASE_POLL, shared.releases::poll);
+    }
+
+    /**
+     * Returns those of the blobs that the store does not have.
+     *
+     * @throws IOException if the store cannot be reached, or is not marked as this mount's
+     */
+    public List<BlobId> missingBlobs(List<BlobId> blobs) throws IOException {
+        BlobStore store = shared.stores.require();
+        shared.stores.requireOwned(store);
+        List<Transfer<Long>> sizes = blobs.stream().map(blob -> new Transfer<>(() -> store.size(blob))).toList();
+        sizes.forEach(shared.background.transfers()::execute);
+        List<BlobId> missing = new ArrayList<>();
+        try {
+            for (int i = 0; i < blobs.size(); i++) {
+                if (sizes.get(i).await() < 0) {
+                    missing.add(blobs.get(i));
+                }
+            }
+        } finally {
+            sizes.forEach(size -> size.cancel(false));
+        }
+        return missing;
     }
 
     /** Marks the store as this mount's, and creates its directory if it is one. Fails if it belongs to another mount, unless {@code replace} is set. */

@@ -1,5 +1,6 @@
 package io.nokv.server.trees;
 
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Extent;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.api.Uploads;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a mount refer to the blobs of another mount, of the same or another database. Both then share the blobs, so no bytes are copied. Used once. */
@@ -21,15 +23,22 @@ final class BlobTransfer {
     private final Mount source;
     private final String name;
     private final @Nullable Mount target;
+    /** Null if the target database has the original mount, which rejects the blobs that it has released. */
+    private final @Nullable BlobPresence presence;
     private final Set<BlobId> batch = new LinkedHashSet<>();
     private boolean shares;
 
-    BlobTransfer(Namespace from, String fromMount, Namespace to, String toMount) {
-        this.from = from;
+    BlobTransfer(MountContents contents, Namespace to, String toMount, Consumer<String> warnings) {
+        this.from = contents.namespace();
         this.to = to;
-        this.source = from.mount(fromMount);
+        this.source = from.mount(contents.mount());
         this.name = toMount;
-        this.target = to.mounts().stream().filter(mount -> mount.name().equals(toMount)).findFirst().orElse(null);
+        List<Mount> mounts = to.mounts();
+        this.target = mounts.stream().filter(mount -> mount.name().equals(toMount)).findFirst().orElse(null);
+        String owner = from.contents().ownership(source.name()).owner();
+        boolean hasOriginal = mounts.stream().anyMatch(mount -> mount.state() != Mount.State.RETIRED
+                && owner.equals(mount.name() + "-" + mount.registeredAtMillis()));
+        this.presence = hasOriginal ? null : new BlobPresence(contents, toMount, warnings);
     }
 
     /** Adopts the blobs of a file. If the copy fails, the adoptions expire. */
@@ -54,6 +63,9 @@ final class BlobTransfer {
     }
 
     private void adopt() {
+        if (presence != null) {
+            presence.require(List.copyOf(batch));
+        }
         share();
         to.contents().adoptBlobs(name, List.copyOf(batch), Uploads.MAX_LEASE_MILLIS);
         batch.clear();

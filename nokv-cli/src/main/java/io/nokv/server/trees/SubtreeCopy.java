@@ -1,6 +1,7 @@
 package io.nokv.server.trees;
 
 import io.nokv.base.system.LocalFile;
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -13,19 +14,20 @@ import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Copies a directory from one database to another, as an export followed by a load. */
 public final class SubtreeCopy {
     private SubtreeCopy() {}
 
     /** Copies the latest version of a directory to a place where nothing is, and returns the number of names created. */
-    public static long run(Namespace from, String fromMount, byte[] fromPath, Namespace to, String toMount,
-            byte[] toPath) {
+    public static long run(MountContents from, byte[] fromPath, Namespace to, String toMount, byte[] toPath,
+            Consumer<String> warnings) {
         try (PathList list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, rejection -> {
             throw new NamespaceException(Reason.ALREADY_EXISTS, rejection.message());
         })) {
-            BlobTransfer blobs = new BlobTransfer(from, fromMount, to, toMount);
-            Trees.export(from, List.of(fromMount), fromPath, 0, node -> {
+            BlobTransfer blobs = new BlobTransfer(from, to, toMount, warnings);
+            Trees.export(from.namespace(), List.of(from.mount()), fromPath, 0, node -> {
                 list.add(toMount, entry(node));
                 blobs.add(node.content());
             });

@@ -1,5 +1,7 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupLocation;
@@ -16,6 +18,8 @@ import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.trees.SubtreeCopy;
 import io.nokv.sqlline.ControlCharacters;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -82,8 +86,7 @@ public final class RestoreCommand implements Callable<Integer> {
         try (S3Arguments _ = s3;
                 BackupDirectory backups = new BackupLocation(directory).open(() -> s3.connection(terminal))) {
             RestorePoint point = time == null ? RestorePoint.of(backups, name) : RestorePoint.asOf(backups, name, time);
-            point.warnings()
-                    .forEach(warning -> terminal.err().println("warning: " + ControlCharacters.escape(warning)));
+            point.warnings().forEach(this::warn);
             Backup backup = point.backup();
             String moment = backup.created() + (time == null ? "" : ", as of " + time);
             if (asNode && (mount != null || path != null)) {
@@ -123,6 +126,10 @@ public final class RestoreCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    private void warn(String warning) {
+        terminal.err().println("warning: " + ControlCharacters.escape(warning));
+    }
+
     private Instant parseTime() {
         try {
             return OffsetDateTime.parse(asOf.replace(' ', 'T')).toInstant();
@@ -139,13 +146,17 @@ public final class RestoreCommand implements Callable<Integer> {
         byte[] source = NamespacePath.bytes(directory);
         byte[] place = NamespacePath.bytes(target);
         try (Database old = Restore.look(backups, point, DatabaseOptions.of(where.config()));
-                OpenNamespace open = where.openOrCreate()) {
+                OpenNamespace open = where.openOrCreate();
+                MountContents contents = MountContents.open(old.namespace(), from,
+                        ContentOptions.DEFAULT.withS3(s3.settings()))) {
             String into = toMount == null ? from : toMount;
-            long names = SubtreeCopy.run(old.namespace(), from, source, open.namespace(), into, place);
+            long names = SubtreeCopy.run(contents, source, open.namespace(), into, place, this::warn);
             terminal.out()
                     .println(String.format(Locale.ROOT, "restored %s in mount %s from the backup of %s: %,d entries",
                             target, into,
                             moment, names));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return ExitCode.OK;
     }

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.content.store.BlobStore;
+import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.Content;
@@ -215,8 +219,11 @@ class RestoredDatabaseTest {
         }
         CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
         for (String name : List.of("original", "other")) {
-            CapturedRun.of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "b", "--data", path(name))
-                    .expect(0);
+            String warnings = CapturedRun
+                    .of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "b", "--data", path(name)).expect(0)
+                    .err();
+            // The blob store does not exist, which matters only without the original mount.
+            assertEquals(name.equals("other"), warnings.contains("nokv blobs check --mount b"), warnings);
             try (Database database = open(name)) {
                 Namespace namespace = database.namespace();
                 long inode = namespace.lookup("b", ROOT, FileName.of("f"), 0).inode();
@@ -226,6 +233,39 @@ class RestoredDatabaseTest {
                 assertEquals(new BlobOwnership(ownership.owner(), name.equals("original")),
                         namespace.contents().ownership("b"));
                 assertEquals(0, database.check(_ -> {}).findings());
+            }
+        }
+    }
+
+    @Test
+    void aMountIsNotRestoredIntoAnotherDatabaseIfABlobHasBeenCollected() throws IOException {
+        BlobStore store = new DirectoryStore(directory.resolve("blobs"));
+        List<BlobId> blobs;
+        try (Database original = open("original")) {
+            Namespace namespace = original.namespace();
+            namespace.contents().setStorage(MOUNT, MountStorage.NONE.withBlobStore(path("blobs")));
+            try (MountContents contents = MountContents.open(namespace, MOUNT, ContentOptions.DEFAULT)) {
+                contents.claimStore(false);
+            }
+            blobs = List.of(writeFile(namespace, "f"), writeFile(namespace, "g"));
+        }
+        for (BlobId blob : blobs) {
+            store.write(blob, new byte[5], 5);
+        }
+        CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
+        assertEquals("", CapturedRun
+                .of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "b", "--data", path("other")).expect(0)
+                .err());
+
+        store.delete(blobs.subList(1, 2));
+        // The database "other" now has a mount that shares the blobs, but it still cannot know of their release.
+        for (String name : List.of("other", "new")) {
+            String error = CapturedRun
+                    .of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "c", "--data", path(name)).expect(1)
+                    .err();
+            assertTrue(error.contains(blobs.get(1).toString()), error);
+            try (Database database = open(name)) {
+                assertTrue(database.namespace().mounts().stream().noneMatch(mount -> mount.name().equals("c")));
             }
         }
     }
