@@ -114,9 +114,9 @@ final class ContentPrimitive {
         }
         if (newSize == 0 && head.kind() == Content.Kind.LOCATION && size > 0) {
             head = ContentRecord.of(Content.ofExtents(0, List.of()));
-        } else if (newSize > size && size > 0 && head.kind() == Content.Kind.LOCATION
-                && (!head.checksum().isEmpty() || head.isPinned())) {
-            // The checksum or the pin identifies an object of the old size, which does not hold the bytes of the larger file.
+        } else if (newSize != size && size > 0 && head.kind() == Content.Kind.LOCATION
+                && (head.isPinned() || (newSize > size && !head.checksum().isEmpty()))) {
+            // The checksum or the pin identifies an object of the old size. Gateways would also serve a pin's ETag for the changed file.
             head = ContentRecord.NONE;
         } else if (newSize != size) {
             head = new ContentRecord(head.kind(), "", head.location(),

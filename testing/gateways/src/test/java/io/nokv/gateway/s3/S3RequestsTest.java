@@ -11,6 +11,8 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -112,6 +114,21 @@ class S3RequestsTest {
     }
 
     // ---- conditions ---------------------------------------------------------------------------------------------
+
+    @Test
+    void anImportedObjectThatShrinksGetsAnotherEtag() throws Exception {
+        String imported = "0123456789abcdef".repeat(2);
+        ok(send("PUT", "imported", "x"));
+        Namespace namespace = database.namespace();
+        long inode = namespace.lookupPath(MOUNT, "/bucket/imported".getBytes(UTF_8), false, 0).inode();
+        namespace.apply(new Mutation.WriteContent(MOUNT, inode, new ContentChange.Replace(
+                Content.ofLocation(8, "s3://source/key").withChecksum(imported).withPin("", imported))), null);
+        assertEquals('"' + imported + '"', etag(send("GET", "?list-type=2&prefix=imported", "")));
+        namespace.apply(new Mutation.SetAttr(MOUNT, inode, null, null, null, 4L, null, null, null), null);
+        HttpResponse<String> listing = send("GET", "?list-type=2&prefix=imported", "");
+        assertEquals("4", element("Size", listing));
+        assertFalse(etag(listing).contains(imported), listing::body);
+    }
 
     @Test
     void aChangeWhoseConditionFailsChangesNothing() throws Exception {
