@@ -15,6 +15,9 @@ public interface StoredViews {
     /** Creates or replaces a view. A replaced view keeps its owner and readers. ALREADY_EXISTS unless {@code replace}; TOO_LARGE. */
     void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace);
 
+    /** Fails with NOT_PERMITTED if the view belongs to another user, so that the caller can neither drop nor grant it. */
+    default void requireOwner(String mount, String name) {}
+
     /** Does nothing if there is no such view. */
     void drop(String mount, String name);
 

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The users of a database, which are part of it. Thread-safe. Every change is durable and in force when its call returns. While there is no
@@ -94,5 +95,14 @@ public interface Users {
     /** Revokes an access key. Fails with NOT_FOUND unless the user has it. */
     default User dropAccessKey(String name, String id) {
         throw NamespaceException.notImplemented(this, "dropAccessKey");
+    }
+
+    /**
+     * Applies the changes in one transaction, so that a failure applies none. Each change sees those before it, and may run more than once.
+     *
+     * @param changes each calls changing methods of the instance that it receives, on the calling thread
+     */
+    default void atomically(List<Consumer<Users>> changes) {
+        throw NamespaceException.notImplemented(this, "atomically");
     }
 }

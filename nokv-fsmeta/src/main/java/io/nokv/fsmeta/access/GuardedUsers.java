@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The users as one of them sees them: administrators see and change all, others see themselves and their roles and change their passwords. */
 record GuardedUsers(Users users, Rights rights) implements Users {
@@ -85,5 +86,13 @@ record GuardedUsers(Users users, Rights rights) implements Users {
     @Override
     public User dropAccessKey(String name, String id) {
         return rights.asActor(() -> (rights.is(name) ? users : administer()).dropAccessKey(name, id));
+    }
+
+    @Override
+    public void atomically(List<Consumer<Users>> changes) {
+        rights.asActor(() -> {
+            administer().atomically(changes);
+            return changes;
+        });
     }
 }

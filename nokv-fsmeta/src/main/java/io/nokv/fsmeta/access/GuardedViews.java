@@ -51,6 +51,11 @@ final class GuardedViews implements StoredViews {
     }
 
     @Override
+    public void requireOwner(String mount, String name) {
+        findOwn(mount, name);
+    }
+
+    @Override
     public void drop(String mount, String name) {
         if (findOwn(mount, name)) {
             asUser.accept(mount, () -> all.drop(mount, name));

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -80,5 +81,10 @@ record AwaitedUsers(Supplier<Users> users, BooleanSupplier isOpen) implements Us
     @Override
     public User dropAccessKey(String name, String id) {
         return users.get().dropAccessKey(name, id);
+    }
+
+    @Override
+    public void atomically(List<Consumer<Users>> changes) {
+        users.get().atomically(changes);
     }
 }

@@ -17,9 +17,12 @@ import io.nokv.sql.parse.RelationStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Executes statements about indexes. Each takes effect at once. */
 public final class IndexChanges {
@@ -50,7 +53,13 @@ public final class IndexChanges {
                         s.written().ifNotExists(), free -> namespace.columnIndexes().create(where, free, table, keys));
                 awaitReady(namespace, where, name, scheduler, tick);
             }
-            case IndexStatement.Drop s -> s.names().forEach(name -> drop(namespace, mount, name, s.ifExists()));
+            case IndexStatement.Drop s -> {
+                // The missing names come first, so that their error leaves the other indexes in place.
+                Map<Boolean, List<String>> byPresence = s.names().stream().distinct()
+                        .collect(Collectors.partitioningBy(name -> find(namespace, mount, name).isPresent()));
+                Stream.concat(byPresence.get(false).stream(), byPresence.get(true).stream())
+                        .forEach(name -> drop(namespace, mount, name, s.ifExists()));
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 package io.nokv.sql.change;
 
 import io.nokv.fsmeta.api.Grant;
-import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -17,9 +16,11 @@ import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.setting.Settings;
 import java.security.SecureRandom;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Executes statements about users. Each takes effect at once. */
+/** Executes statements about users. Each takes effect at once, in one transaction. */
 public final class UserChanges {
     private static final int MAX_SETTING_LENGTH = 1_024;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -30,36 +31,45 @@ public final class UserChanges {
     public static void apply(UserStatement statement, LocalNamespace namespace, String mount) {
         Users users = namespace.users();
         switch (statement) {
-            case UserStatement.Create s -> users.create(s.user(), verifier(s.password()), s.superuser(), s.login());
-            case UserStatement.Alter s -> users.alter(s.user(), verifier(s.password()), s.superuser(), s.login());
-            case UserStatement.WithIdentity(UserStatement.Alter rest, String user, Identity identity) -> {
-                // First what a user may not do to himself, so that a refusal changes nothing.
-                users.setIdentity(user, identity);
-                apply(rest, namespace, mount);
-            }
-            case UserStatement.WithIdentity(UserStatement.Create rest, String user, Identity identity) when rest.login()
-                    && !rest.superuser() -> {
-                // A failure between these commits must not leave a user who can log in without POSIX checks.
-                users.create(user, verifier(rest.password()), false, false);
-                users.setIdentity(user, identity);
-                users.alter(user, null, null, true);
-            }
-            case UserStatement.WithIdentity s -> {
-                apply(s.rest(), namespace, mount);
-                users.setIdentity(s.user(), s.identity());
-            }
+            case UserStatement.Create _,UserStatement.Alter _ -> change(statement).accept(users);
+            case UserStatement.WithIdentity s -> commit(users, List.of(change(s.rest()),
+                    all -> all.setIdentity(s.user(), s.identity())));
             case UserStatement.Configure s -> configure(users, s.user(), s.assignment());
             case UserStatement.AddAccessKey s -> users.addAccessKey(s.user(), s.id(), s.verifier());
             case UserStatement.DropAccessKey s -> users.dropAccessKey(s.user(), s.id());
-            case UserStatement.Drop s -> s.users().stream().filter(name -> !s.ifExists() || users.find(name) != null)
-                    .toList().forEach(name -> ofRoles(() -> users.drop(name)));
-            case UserStatement.Grant s -> grant(users, places(s.places(), namespace, mount), s);
-            case UserStatement.Revoke s -> revoke(users, places(s.places(), namespace, mount), s);
-            case UserStatement.Membership s -> s.users().forEach(
-                    name -> s.roles().forEach(role -> ofRoles(() -> users.setMember(name, role, s.member()))));
-            case UserStatement.DropOwned s -> s.users().forEach(name -> require(users, name).grants()
-                    .forEach(grant -> users.grant(name, grant.mount(), grant.directory(), null)));
+            case UserStatement.Drop s -> commit(users,
+                    s.users().stream().distinct().filter(name -> !s.ifExists() || users.find(name) != null)
+                            .<Consumer<Users>>map(name -> all -> ofRoles(() -> all.drop(name))).toList());
+            case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s));
+            case UserStatement.Revoke s -> commit(users, revoke(users, places(s.places(), namespace, mount), s));
+            case UserStatement.Membership s -> users.atomically(List.of(all -> s.users().forEach(
+                    name -> s.roles().forEach(role -> ofRoles(() -> all.setMember(name, role, s.member()))))));
+            case UserStatement.DropOwned s -> commit(users,
+                    s.users().stream().flatMap(name -> require(users, name).grants().stream()
+                            .map(grant -> granting(name, grant.mount(), grant.directory(), null))).toList());
         }
+    }
+
+    /** A statement without changes needs neither a commit nor an administrator. */
+    private static void commit(Users users, List<Consumer<Users>> changes) {
+        if (!changes.isEmpty()) {
+            users.atomically(changes);
+        }
+    }
+
+    /** Returns the change of a CREATE or an ALTER. The password is hashed first, so that it does not delay other changes. */
+    private static Consumer<Users> change(UserStatement statement) {
+        if (statement instanceof UserStatement.Create s) {
+            ScramVerifier verifier = verifier(s.password());
+            return users -> users.create(s.user(), verifier, s.superuser(), s.login());
+        }
+        UserStatement.Alter s = (UserStatement.Alter) statement;
+        ScramVerifier verifier = verifier(s.password());
+        return users -> users.alter(s.user(), verifier, s.superuser(), s.login());
+    }
+
+    private static Consumer<Users> granting(String name, String mount, long directory, Privilege privilege) {
+        return users -> users.grant(name, mount, directory, privilege);
     }
 
     private static void configure(Users users, String user, SessionCommand.Assignment assignment) {
@@ -95,30 +105,35 @@ public final class UserChanges {
     }
 
     /** Who may do more already keeps it. */
-    private static void grant(Users users, List<Place> places, UserStatement.Grant statement) {
+    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement) {
+        List<Consumer<Users>> steps = new ArrayList<>();
         for (String name : statement.users()) {
             User user = require(users, name);
             for (Place place : places) {
                 boolean changes = statement.privilege() == Privilege.WRITE
                         || user.grants().stream().anyMatch(g -> place.isOf(g) && g.privilege() == Privilege.WRITE);
-                users.grant(name, place.mount, place.directory, changes ? Privilege.WRITE : Privilege.READ);
+                steps.add(granting(name, place.mount, place.directory, changes ? Privilege.WRITE : Privilege.READ));
             }
         }
+        return steps;
     }
 
     /** What is taken for a mount is taken for each directory of it, too, as PostgreSQL does with a table and its columns. */
-    private static void revoke(Users users, List<Place> places, UserStatement.Revoke statement) {
+    private static List<Consumer<Users>> revoke(Users users, List<Place> places, UserStatement.Revoke statement) {
+        List<Consumer<Users>> steps = new ArrayList<>();
         for (String name : statement.users()) {
             User user = require(users, name);
             for (Place place : places) {
                 List<Grant> meant = user.grants().stream().filter(place::has).toList();
                 if (statement.rest() == null || meant.isEmpty()) {
-                    users.grant(name, place.mount, place.directory, null);
+                    steps.add(granting(name, place.mount, place.directory, null));
                 } else {
-                    meant.forEach(grant -> users.grant(name, grant.mount(), grant.directory(), statement.rest()));
+                    meant.forEach(
+                            grant -> steps.add(granting(name, grant.mount(), grant.directory(), statement.rest())));
                 }
             }
         }
+        return steps;
     }
 
     private static User require(Users users, String name) {

@@ -8,6 +8,7 @@ import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
+import java.util.List;
 import java.util.Objects;
 
 /** The execution of statements about stored views. Each takes effect at once. */
@@ -16,12 +17,10 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
         StoredViews store = views.namespace().storedViews();
         switch (statement) {
             case RelationStatement.CreateView view -> create(view);
-            case RelationStatement.DropViews drop -> drop.names().stream().filter(name -> exists(name, drop.ifExists()))
-                    .map(RelationStatement.Name::name).distinct().toList()
-                    .forEach(name -> store.drop(views.mount(), name));
-            case RelationStatement.GrantViews grant ->
-                grant.names().stream().filter(name -> exists(name, false)).toList()
-                        .forEach(name -> store.setReaders(views.mount(), name.name(), grant.users(), grant.grant()));
+            case RelationStatement.DropViews drop ->
+                owned(drop.names(), drop.ifExists()).forEach(name -> store.drop(views.mount(), name));
+            case RelationStatement.GrantViews grant -> owned(grant.names(), false)
+                    .forEach(name -> store.setReaders(views.mount(), name, grant.users(), grant.grant()));
             default -> throw new AssertionError(statement);
         }
     }
@@ -36,6 +35,14 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
         } catch (NamespaceException e) {
             throw e.reason() == Reason.ALREADY_EXISTS ? SqlState.DUPLICATE_TABLE.failure(e.getMessage(), e) : e;
         }
+    }
+
+    /** Returns the names of the existing views. It checks them all first, so that a rejected statement changes none. */
+    private List<String> owned(List<RelationStatement.Name> names, boolean optional) {
+        List<String> found = names.stream().filter(name -> exists(name, optional)).map(RelationStatement.Name::name)
+                .distinct().toList();
+        found.forEach(name -> views.namespace().storedViews().requireOwner(views.mount(), name));
+        return found;
     }
 
     private boolean exists(RelationStatement.Name name, boolean optional) {

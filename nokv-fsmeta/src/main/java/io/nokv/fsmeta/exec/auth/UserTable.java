@@ -40,6 +40,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -67,6 +68,8 @@ public final class UserTable implements Users {
     private final ReentrantLock changing = new ReentrantLock();
     /** The latest creation time among the users that this process has dropped. Guarded by {@link #changing}. */
     private long newestDroppedMillis;
+    /** The transaction of the running {@link #atomically}, or null. Guarded by {@link #changing}. */
+    private Batch batch;
     private volatile Known known;
     /** Whether other nodes change users, too. */
     private final boolean shared;
@@ -80,6 +83,9 @@ public final class UserTable implements Users {
      * @param atNanos a time before the version was taken
      */
     private record Known(Map<String, User> users, long version, long atNanos) {}
+
+    /** An open transaction, and the users as it sees them. */
+    private record Batch(Txn txn, Map<String, User> users) {}
 
     public UserTable(TxnRunner runner, Ports ports, Attempts attempts, Mounts mountTable) {
         this.runner = runner;
@@ -367,6 +373,18 @@ public final class UserTable implements Users {
         });
     }
 
+    @Override
+    public void atomically(List<Consumer<Users>> changes) {
+        change((txn, users) -> {
+            batch = new Batch(txn, users);
+            try {
+                changes.forEach(change -> change.accept(this));
+            } finally {
+                batch = null;
+            }
+        });
+    }
+
     private static String encoded(ScramVerifier verifier) {
         return verifier == null ? "" : verifier.encoded();
     }
@@ -402,8 +420,13 @@ public final class UserTable implements Users {
         txn.put(key, change.apply(NamespaceReads.decoded(key, txn.get(key), UserRecord::decode)).encode());
     }
 
-    /** Runs {@code body} with the users at its transaction's version, and returns the users after the commit. */
+    /** Runs {@code body} with the users at its transaction's version, and returns the users after it. Within a batch, it commits nothing. */
     private Map<String, User> change(BiConsumer<Txn, Map<String, User>> body) {
+        if (changing.isHeldByCurrentThread() && batch != null) {
+            body.accept(batch.txn, batch.users);
+            batch = new Batch(batch.txn, read(batch.txn));
+            return batch.users;
+        }
         Attempts.Done<Map<String, User>> done;
         changing.lock();
         try {
