@@ -21,7 +21,9 @@ final class DelimitedRows implements RowSource {
     private final List<String> notices = new ArrayList<>();
     /** The cells of the header, which concatenated files repeat. */
     private List<String> header = List.of();
-    private byte[] firstHeaderCell = new byte[0];
+    /** The first cell of the header that is not empty, by which most rows are ruled out without being decoded. */
+    private int namedColumn;
+    private byte[] namedCell = new byte[0];
 
     DelimitedRows(TextLines lines, DelimitedLayout layout, InputOptions options) {
         this.delimiter = layout.delimiter();
@@ -37,7 +39,8 @@ final class DelimitedRows implements RowSource {
         Row row = layout.headerLine() == 0 ? null : new DelimitedRecords(lines, delimiter, options).next();
         if (row != null) {
             header = DelimitedLayout.cells(row);
-            firstHeaderCell = header.isEmpty() ? firstHeaderCell : header.getFirst().getBytes(UTF_8);
+            namedColumn = (int) header.stream().takeWhile(String::isEmpty).count();
+            namedCell = namedColumn < header.size() ? header.get(namedColumn).getBytes(UTF_8) : namedCell;
             padded = !header.isEmpty() && row.values().stream().skip(header.size() == 1 ? 0 : 1)
                     .allMatch(Cells.Padded.class::isInstance);
         }
@@ -126,7 +129,13 @@ final class DelimitedRows implements RowSource {
     }
 
     private boolean repeatsHeader(Row row) {
-        return header.size() > 1 && row.get(0) instanceof byte[] first && Arrays.equals(first, firstHeaderCell)
+        Object cell = row.get(namedColumn);
+        return header.size() > 1 && cell != null
+                && (!(cell instanceof byte[] bytes) || Arrays.equals(bytes, namedCell) || isPadded(bytes))
                 && DelimitedLayout.cells(row).equals(header);
+    }
+
+    private static boolean isPadded(byte[] cell) {
+        return cell.length > 0 && (Character.isWhitespace(cell[0]) || Character.isWhitespace(cell[cell.length - 1]));
     }
 }

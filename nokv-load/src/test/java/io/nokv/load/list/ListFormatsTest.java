@@ -134,6 +134,15 @@ class ListFormatsTest {
     }
 
     @Test
+    void aRepeatedHeaderIsSkippedWhateverItsFirstCell() {
+        for (String first : List.of("", "\"\"", " ", " id ")) {
+            String header = first + ",path,label\n";
+            assertEquals(ParsedList.of(header + "0,a,cat\n1,b,dog\n", "spaces", "keep").valid(),
+                    ParsedList.of(header + "0,a,cat\n" + header + "1,b,dog\n", "spaces", "keep").valid(), header);
+        }
+    }
+
+    @Test
     void anHdfsListingIsRecognizedByItsHeader() {
         String header = "Path,Replication,ModificationTime,AccessTime,PreferredBlockSize,BlocksCount,FileSize,NSQUOTA,DSQUOTA,"
                 + "Permission,UserName,GroupName\n";
