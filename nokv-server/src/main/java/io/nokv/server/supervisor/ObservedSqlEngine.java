@@ -2,6 +2,7 @@ package io.nokv.server.supervisor;
 
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.grpc.Admission;
@@ -268,6 +269,11 @@ final class ObservedSqlEngine implements SqlEngine {
         @Override
         public boolean hasVersion() {
             return executor.hasVersion();
+        }
+
+        @Override
+        public TemporarySpace scratch() {
+            return executor.scratch();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.nokv.sql.api;
 
+import io.nokv.base.spill.TemporarySpace;
 import java.util.List;
 import java.util.Map;
 
@@ -80,6 +81,9 @@ public interface SqlExecutor extends AutoCloseable {
 
     /** Returns whether the user is a superuser, or the database has no users. */
     boolean isAdministrator();
+
+    /** Returns the temporary files of all sessions. */
+    TemporarySpace scratch();
 
     /** See {@link SqlSession#catalog}. */
     SqlCatalog catalog();

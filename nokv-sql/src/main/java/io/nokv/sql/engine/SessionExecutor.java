@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -332,6 +333,11 @@ final class SessionExecutor implements SqlExecutor {
     @Override
     public boolean holdsRowLocks() {
         return transaction.holdsRowLocks();
+    }
+
+    @Override
+    public TemporarySpace scratch() {
+        return engine.scratch();
     }
 
     @Override

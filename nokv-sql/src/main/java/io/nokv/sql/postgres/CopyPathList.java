@@ -1,5 +1,6 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -52,14 +53,16 @@ final class CopyPathList implements CopyReceiver {
     private final boolean administrator;
     private final ToLongFunction<DirectChange> execute;
     private final Consumer<String> notices;
-    private final CopySpool spool = new CopySpool();
+    private final CopySpool spool;
 
     CopyPathList(CopyStatement statement, String mount, ZoneId zone, boolean administrator,
+            TemporarySpace scratch,
             ToLongFunction<DirectChange> execute,
             Consumer<String> notices) {
         this.statement = statement;
         this.mount = mount;
         this.administrator = administrator;
+        this.spool = new CopySpool(scratch);
         this.execute = execute;
         this.notices = notices;
         Map<String, String> values = new HashMap<>(statement.options());
@@ -150,7 +153,7 @@ final class CopyPathList implements CopyReceiver {
     }
 
     private long insert(NamespaceTxn txn, Runnable tick, long nowMillis) {
-        try (PathList list = new PathList(CopySpool.SPACE, SORT_BYTES, CopyPathList::reject);
+        try (PathList list = new PathList(spool.space(), SORT_BYTES, CopyPathList::reject);
                 InputFile input = spool.open(options, binary, administrator)) {
             if (input.isInventoryManifest()) {
                 throw SqlState.NOT_SUPPORTED
@@ -160,7 +163,7 @@ final class CopyPathList implements CopyReceiver {
             }
             RowSource rows = postgresRows
                     ? new CopyTextRows(input.stream(), statement.columns(), rowOptions)
-                    : input.rows("", spool.file(), options, ListReader.knownColumns(options), CopySpool.SPACE);
+                    : input.rows("", spool.file(), options, ListReader.knownColumns(options), spool.space());
             ListReader reader = new ListReader(list, mount, tick);
             reader.read(rows, "", postgresRows ? options.with("format", "list") : options);
             if (reader.truncatedAt() != 0) {

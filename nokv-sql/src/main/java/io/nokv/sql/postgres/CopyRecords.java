@@ -1,5 +1,6 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.load.input.Cells;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
@@ -28,9 +29,10 @@ final class CopyRecords implements CopyReceiver {
     private final InputOptions options;
     private final boolean administrator;
     private final CopyBatches batches;
-    private final CopySpool spool = new CopySpool();
+    private final CopySpool spool;
 
     CopyRecords(Map<String, String> options, List<String> columns, List<Column.Type> types, boolean administrator,
+            TemporarySpace scratch,
             ToLongFunction<List<List<Object>>> execute) {
         if (options.size() > 1) {
             throw SqlState.SYNTAX_ERROR
@@ -40,6 +42,7 @@ final class CopyRecords implements CopyReceiver {
         this.types = types;
         this.options = new InputOptions(options, true);
         this.administrator = administrator;
+        this.spool = new CopySpool(scratch);
         this.batches = new CopyBatches(columns, execute, this.options.format() == InputFormat.PARQUET ? "row" : "line");
     }
 
@@ -70,7 +73,7 @@ final class CopyRecords implements CopyReceiver {
     @Override
     public long end() {
         try (InputFile input = spool.open(options, isBinary(), administrator)) {
-            return insert(input.rows("", spool.file(), options, _ -> false, CopySpool.SPACE));
+            return insert(input.rows("", spool.file(), options, _ -> false, spool.space()));
         } catch (InputException e) {
             throw CopySpool.failure(e);
         } catch (IOException e) {

@@ -1,10 +1,9 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.spill.TemporarySpace;
-import io.nokv.base.system.DescriptorBudget;
-import io.nokv.base.system.LocalFile;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.load.input.InputException;
@@ -16,6 +15,7 @@ import io.nokv.sql.error.SqlState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,37 +23,37 @@ import org.jspecify.annotations.Nullable;
 /** The data of a COPY in a temporary file, for formats that cannot be read as they arrive. */
 final class CopySpool implements AutoCloseable {
     private static final long MAX_FILE_BYTES = 256L << 20;
-    static final TemporarySpace SPACE = LocalFile.temporarySpace().withFileLimit(MAX_FILE_BYTES,
-            () -> new NokvException(FailureCode.TOO_LARGE, "the input exceeds the limit of " + MAX_FILE_BYTES
-                    + " bytes; use the command nokv load for larger files"));
 
     /** The line with which psql ends the data of a script. */
     private static final Pattern END_MARKER = Pattern.compile("(?:\\A|\\n)(\\\\\\.\\r?\\n?)\\z");
     private static final int END_MARKER_BYTES = 5;
 
-    /** Reading may need a decompressed copy and two sort files. */
-    private static final int DESCRIPTORS_FOR_READING = 3;
     /** Decompressing and parsing make the data about this much larger. */
     private static final int EXPANSION = 16;
 
+    private final TemporarySpace space;
     private @Nullable VfsFile file;
     private long spooledBytes;
-    private int descriptors;
+    /** The last bytes, which are not written yet: they may be the end marker, and a temporary file cannot be truncated. */
+    private byte[] tail = new byte[0];
+
+    /** @param scratch the temporary files of all sessions */
+    CopySpool(TemporarySpace scratch) {
+        this.space = scratch.withFileLimit(MAX_FILE_BYTES,
+                () -> new NokvException(FailureCode.TOO_LARGE, "the input exceeds the limit of " + MAX_FILE_BYTES
+                        + " bytes; use the command nokv load for larger files"));
+    }
+
+    /** Returns the space for the other files of this COPY. */
+    TemporarySpace space() {
+        return space;
+    }
 
     VfsFile file() {
         if (file == null) {
-            acquire(1);
-            file = SPACE.create();
+            file = space.create();
         }
         return file;
-    }
-
-    private void acquire(int count) {
-        DescriptorBudget budget = DescriptorBudget.ofProcess();
-        if (!budget.temporaryFiles().tryAcquire(count)) {
-            throw SqlState.OVERLOADED.failure(budget.tooManyTemporaryFiles());
-        }
-        descriptors += count;
     }
 
     /** Returns the memory that a reader with buffers of at most {@code maxBytes} needs for the data. */
@@ -62,20 +62,22 @@ final class CopySpool implements AutoCloseable {
     }
 
     void add(byte[] data) {
-        VfsIo.writeFully(file(), spooledBytes, ByteBuffer.wrap(data));
-        spooledBytes += data.length;
+        byte[] pending = Bytes.concat(tail, data);
+        int length = Math.max(0, pending.length - END_MARKER_BYTES);
+        write(pending, length);
+        tail = Arrays.copyOfRange(pending, length, pending.length);
+    }
+
+    private void write(byte[] data, int length) {
+        VfsIo.writeFully(file(), spooledBytes, ByteBuffer.wrap(data, 0, length));
+        spooledBytes += length;
     }
 
     /** Opens the data. Parquet needs an administrator, because a damaged file can make the library allocate any amount of memory. */
     InputFile open(InputOptions options, boolean binary, boolean administrator) throws IOException {
-        long size = file().size();
-        acquire(DESCRIPTORS_FOR_READING);
-        ByteBuffer tail = ByteBuffer.allocate(END_MARKER_BYTES);
-        int length = file().read(Math.max(0, size - END_MARKER_BYTES), tail);
-        Matcher marker = END_MARKER.matcher(new String(tail.array(), 0, length, StandardCharsets.ISO_8859_1));
-        if (!binary && marker.find()) {
-            file().truncate(size - marker.group(1).length());
-        }
+        Matcher marker = END_MARKER.matcher(new String(tail, StandardCharsets.ISO_8859_1));
+        write(tail, !binary && marker.find() ? marker.start(1) : tail.length);
+        tail = new byte[0];
         InputFile input = new InputFile(VfsIo.inputStream(file()));
         if (!administrator && (options.format() == InputFormat.PARQUET || input.isParquet())) {
             input.close();
@@ -104,7 +106,5 @@ final class CopySpool implements AutoCloseable {
         } catch (NokvException _) {
             // The file has no name and is no longer needed.
         }
-        DescriptorBudget.ofProcess().temporaryFiles().release(descriptors);
-        descriptors = 0;
     }
 }

@@ -137,7 +137,7 @@ final class PortalRunner {
     private CopyReceiver pathList(CopyStatement statement) {
         transaction.requireWritable("COPY FROM");
         return new CopyPathList(statement, session.mount(), transaction.settings().zone(),
-                session.executor().isAdministrator(), this::change, notice -> {
+                session.executor().isAdministrator(), session.executor().scratch(), this::change, notice -> {
                     if (transaction.settings().sendsNotices()) {
                         Reply.fields(out.buffer(), 'N', ErrorFields.notice(notice));
                     }
@@ -154,7 +154,8 @@ final class PortalRunner {
         transaction.requireWritable("COPY FROM");
         return CopyRecords.matches(statement.options())
                 ? new CopyRecords(statement.options(), CopyIn.columns(statement, catalog), prepared.parameters(),
-                        session.executor().isAdministrator(), batch -> transaction.insert(prepared, batch))
+                        session.executor().isAdministrator(), session.executor().scratch(),
+                        batch -> transaction.insert(prepared, batch))
                 : new CopyIn(statement, catalog, prepared, StatementParser.MAX_BYTES,
                         batch -> transaction.insert(prepared, batch));
     }
