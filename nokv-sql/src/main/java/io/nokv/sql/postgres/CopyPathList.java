@@ -163,7 +163,7 @@ final class CopyPathList implements CopyReceiver {
             }
             RowSource rows = postgresRows
                     ? new CopyTextRows(input.stream(), statement.columns(), rowOptions)
-                    : input.rows("", spool.file(), options, ListReader.knownColumns(options), spool.space());
+                    : spool.rows(input, options, ListReader.knownColumns(options));
             ListReader reader = new ListReader(list, mount, tick);
             reader.read(rows, "", postgresRows ? options.with("format", "list") : options);
             if (reader.truncatedAt() != 0) {

@@ -73,7 +73,7 @@ final class CopyRecords implements CopyReceiver {
     @Override
     public long end() {
         try (InputFile input = spool.open(options, isBinary(), administrator)) {
-            return insert(input.rows("", spool.file(), options, _ -> false, spool.space()));
+            return insert(spool.rows(input, options, _ -> false));
         } catch (InputException e) {
             throw CopySpool.failure(e);
         } catch (IOException e) {

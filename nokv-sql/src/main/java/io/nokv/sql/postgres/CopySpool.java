@@ -4,12 +4,16 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.system.DescriptorBudget;
+import io.nokv.base.system.LocalFile;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
+import io.nokv.load.input.KnownColumns;
+import io.nokv.load.input.RowSource;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.io.IOException;
@@ -36,10 +40,15 @@ final class CopySpool implements AutoCloseable {
     private long spooledBytes;
     /** The last bytes, which are not written yet: they may be the end marker, and a temporary file cannot be truncated. */
     private byte[] tail = new byte[0];
+    private boolean holdsDescriptor;
 
     /** @param scratch the temporary files of all sessions */
     CopySpool(TemporarySpace scratch) {
-        this.space = scratch.withFileLimit(MAX_FILE_BYTES,
+        this.space = limited(scratch);
+    }
+
+    private static TemporarySpace limited(TemporarySpace space) {
+        return space.withFileLimit(MAX_FILE_BYTES,
                 () -> new NokvException(FailureCode.TOO_LARGE, "the input exceeds the limit of " + MAX_FILE_BYTES
                         + " bytes; use the command nokv load for larger files"));
     }
@@ -49,7 +58,7 @@ final class CopySpool implements AutoCloseable {
         return space;
     }
 
-    VfsFile file() {
+    private VfsFile file() {
         if (file == null) {
             file = space.create();
         }
@@ -89,6 +98,21 @@ final class CopySpool implements AutoCloseable {
         return input;
     }
 
+    /**
+     * Returns the rows of the opened data. Parquet is first copied to {@code java.io.tmpdir}, because its reader maps whole row groups. The shared files
+     * of SQL cannot be mapped, and copies of the row groups would exhaust the direct memory.
+     */
+    RowSource rows(InputFile input, InputOptions options, KnownColumns known) {
+        if ((input.isParquet() || options.format() == InputFormat.PARQUET) && !holdsDescriptor) {
+            DescriptorBudget budget = DescriptorBudget.ofProcess();
+            if (!budget.temporaryFiles().tryAcquire()) {
+                throw SqlState.OVERLOADED.failure(budget.tooManyTemporaryFiles());
+            }
+            holdsDescriptor = true;
+        }
+        return input.rows("", null, options, known, limited(LocalFile.temporarySpace()));
+    }
+
     static SqlFailure failure(IOException cause) {
         return SqlState.IO_ERROR.failure("cannot use a temporary file for COPY: " + cause);
     }
@@ -105,6 +129,10 @@ final class CopySpool implements AutoCloseable {
             }
         } catch (NokvException _) {
             // The file has no name and is no longer needed.
+        }
+        if (holdsDescriptor) {
+            DescriptorBudget.ofProcess().temporaryFiles().release();
+            holdsDescriptor = false;
         }
     }
 }
