@@ -46,9 +46,8 @@ public final class StatementRelations implements RelationResolver {
     private static final int MAX_NESTED_VIEWS = 32;
     private static final int MAX_EXPANDED_VIEWS = 1_000;
 
-    private static final Set<String> SESSION_EFFECTS = Set.of("set_config", "setseed", "nextval", "setval",
-            "pg_cancel_backend",
-            "pg_terminate_backend");
+    private static final Set<String> SCALARS_WITH_EFFECTS = Set.of("set_config", "setseed", "nextval", "setval",
+            "pg_cancel_backend", "pg_terminate_backend", "drop_source", "wait_for_source");
 
     private final TempDefinitions temporary;
     private final Function<String, @Nullable ViewDefinition> stored;
@@ -95,14 +94,19 @@ public final class StatementRelations implements RelationResolver {
                             + LockingClauses.of(call).getFirst().words() + " into the query that reads the view");
                 }
                 String name = Trees.name(call);
-                FunctionOperator own = FunctionOperator.find(name);
-                if (SESSION_EFFECTS.contains(name) || VolatileCall.isAdvisoryLock(name) || (own != null
-                        && own.function().hasEffect())) {
+                if (hasSideEffects(name)) {
                     throw SqlState.NOT_SUPPORTED.failure("a view cannot call " + name + ", which has side effects");
                 }
                 return super.visit(call);
             }
         });
+    }
+
+    /** Returns whether a function changes the database or a session. The name may be in any case. */
+    public static boolean hasSideEffects(String function) {
+        FunctionOperator own = FunctionOperator.find(function);
+        return SCALARS_WITH_EFFECTS.contains(lower(function)) || VolatileCall.isAdvisoryLock(function)
+                || (own != null && own.function().hasEffect());
     }
 
     public boolean areBuiltIn() {
