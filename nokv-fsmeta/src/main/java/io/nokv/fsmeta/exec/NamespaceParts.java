@@ -199,9 +199,7 @@ final class NamespaceParts {
                     + (leader < 0 ? "`leader` is " + leader : "`version` is " + version) + "; use 0 or more");
         }
         long number = mounts.number(runner.latest(), mount);
-        if (!runner.isDistributed()) {
-            runner.viewAt(runner.ordered().version());
-        }
+        runner.awaitDurable();
         if (version != 0 && leader != asyncLeader && leader != AsynchronousChanges.ALWAYS_DURABLE
                 && !runner.commitLog().hasCommitted(version,
                         annotation -> FeedEvents.concern(annotation, of -> of == number))) {

@@ -41,6 +41,13 @@ public interface TxnRunner extends AutoCloseable {
         return latest();
     }
 
+    /** Waits until every acknowledged commit is durable, so that {@link #latest} and {@link #begin()} see it. */
+    default void awaitDurable() {
+        if (!isDistributed()) {
+            viewAt(ordered().version());
+        }
+    }
+
     /** A transaction that reads as {@link #ordered} does. */
     default Txn beginOrdered() {
         return begin();

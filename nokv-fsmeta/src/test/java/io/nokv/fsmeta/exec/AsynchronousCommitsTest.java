@@ -168,6 +168,21 @@ class AsynchronousCommitsTest {
         assertTrue(version.join() >= changed);
     }
 
+    /** The caller neither calls sync nor passes the token. */
+    @Test
+    void aSnapshotIncludesEveryAcknowledgedChange() {
+        warmUp(ROOT);
+        disk.hold();
+        long changed = client.apply(create(ROOT, "unsynced"), null).version();
+        CompletableFuture<Long> version = new CompletableFuture<>();
+        Thread caller = Thread.ofPlatform().daemon()
+                .start(() -> version.complete(namespace.snapshotSubtree(MOUNT, ROOT, "", 0).readVersion()));
+        Await.until("the snapshot to wait", () -> caller.getState() == Thread.State.WAITING || !caller.isAlive());
+        disk.release();
+        Await.until("the snapshot to end", () -> !caller.isAlive());
+        assertTrue(version.getNow(0L) >= changed);
+    }
+
     @Test
     void theClientSeesItsChangesAtOnceAndOthersWhenTheyAreDurable() {
         warmUp(ROOT);

@@ -128,6 +128,8 @@ public final class Snapshots {
                     "a snapshot label can have at most " + Limits.MAX_LABEL_BYTES + " bytes, not "
                             + label.getBytes(StandardCharsets.UTF_8).length);
         }
+        // A snapshot includes every acknowledged change, also an asynchronous commit.
+        runner.awaitDurable();
         AtomicReference<Attempt> last = new AtomicReference<>();
         try {
             SnapshotInfo info = attempts.run(txn -> {
