@@ -31,6 +31,7 @@ final class HttpLink implements DatabaseLink {
     /** The class of these SQLSTATEs. */
     private static final String NOT_AUTHENTICATED = "28";
     private static final String OVERLOADED = "53000";
+    private static final String MALFORMED_REQUEST = "08P01";
     /** A cluster has another leader within this, and a server that restarts is often back. */
     private static final long RETURN_NANOS = 3_000_000_000L;
     private static final long RETRY_NANOS = 20_000_000L;
@@ -255,6 +256,13 @@ final class HttpLink implements DatabaseLink {
         }
         if (on.status == 401) {
             throw new LinkFailure("28P01", text, null);
+        }
+        // A server that has no login takes the message for a malformed request.
+        if (on.status == 500
+                && new LeanTranslation()
+                        .parseResponse(WireNames.fromWire(answer)) instanceof Service.ErrorResponse error
+                && !MALFORMED_REQUEST.equals(error.sqlState)) {
+            throw new LinkFailure(error.sqlState, error.errorCode, error.errorMessage, null);
         }
         throw new LinkFailure("28000", to + " does not accept passwords; connect without one", null);
     }

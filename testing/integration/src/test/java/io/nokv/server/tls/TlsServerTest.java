@@ -109,6 +109,7 @@ class TlsServerTest {
             assertHas(unknown, jdbc(at, "sslrootcert=" + Certificates.file("stranger.crt")));
             assertHas("08001 this server accepts only TLS connections", jdbc(at, ""));
             assertHas("08001 this server accepts only TLS connections", jdbc(at, "sslmode=disable&" + ROOT));
+            assertHas("08001 this server accepts only TLS connections", jdbc(at, "user=admin&password=secret"));
             assertHas("08001", jdbc(at, "sslmode=prefer"));
             assertHas("cannot read no-such-file", jdbc(at, "sslrootcert=no-such-file"));
         }
