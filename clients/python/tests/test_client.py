@@ -41,6 +41,23 @@ class LostRegionWire:
         raise pickle.loads(pickle.dumps(_wire._failure(error)))
 
 
+class OutageWire:
+    """Fails every call after a minute on its own clock. The calls from the one with the index `first_lost` on may have reached the server."""
+
+    def __init__(self, first_lost):
+        self.first_lost, self.minutes = first_lost, 0
+
+    def monotonic(self):
+        return 60.0 * self.minutes
+
+    def sleep(self, seconds):
+        pass
+
+    def call(self, server, method, request, metadata, timeout):
+        self.minutes += 1
+        raise _wire.Failure("UNAVAILABLE", "connection reset" if self.minutes > self.first_lost else "failed to connect to all addresses")
+
+
 def losing_client(losses, **options):
     client = nokv.Client(SERVERS, **{**OPTIONS, **options})
     wire = client._connection._wires[os.getpid()] = LosingWire(CLIENT._connection._wire(), losses)
@@ -149,6 +166,21 @@ class ClientTest(Case):
         step = steps.create(self.top + "/unknown")
         unknown = self.assertReason("UNKNOWN_OUTCOME", losing_client(1000, timeout=0.001)[0].apply, step)
         self.assertEqual("unknown", CLIENT.apply(step, request_id=unknown.request_id).name)
+
+    def test_a_change_is_not_resent_after_its_response_may_have_expired(self):
+        def minutes(reason, first_lost, call):
+            client = nokv.Client(SERVERS, **{**OPTIONS, "timeout": 3600, "leader_routing": False})
+            wire = client._connection._wires[os.getpid()] = OutageWire(first_lost)
+            with mock.patch("nokv._connection.time", wire):
+                self.assertReason(reason, call, client)
+            return wire.minutes
+
+        step = steps.create(self.top + "/f")
+        self.assertEqual(10, minutes("UNKNOWN_OUTCOME", 0, lambda client: client.apply(step)))
+        self.assertEqual(30, minutes("UNKNOWN_OUTCOME", 20, lambda client: client.apply(step)))
+        self.assertEqual(4, minutes("UNKNOWN_OUTCOME", 60, lambda client: client.apply(step, request_id=os.urandom(16))))
+        self.assertEqual(60, minutes("IO_ERROR", 60, lambda client: client.apply(step)))
+        self.assertEqual(60, minutes("IO_ERROR", 0, lambda client: client.stat(self.top)))
 
     def test_an_unreachable_server_is_skipped(self):
         with socket.socket() as closed:

@@ -22,6 +22,10 @@ _TOKEN = re.compile(rb"[A-Za-z0-9._~+/-]+=*")
 _RETRY: Metadata = (("nokv-retry", "1"),)
 # The longest wait for a hinted leader, which may be frozen.
 _LEADER_SECONDS = 5.0
+# How long a change that may have happened is sent again. The server keeps its response for 15 minutes, and would then apply it again.
+_RETRY_WINDOW_SECONDS = 600.0
+# The caller's own retry can begin at the end of that window.
+_CALLER_RETRY_WINDOW_SECONDS = 240.0
 
 # The same call may succeed later, or on another server.
 _TRANSIENT_REASONS = {"OVERLOADED", "CLOSED", "CONFLICT", "TIMEOUT", "CANCELLED", "UNKNOWN_OUTCOME"}
@@ -172,9 +176,14 @@ class Connection:
     def call(self, method: str, request: bytes, repeat: Repeat, is_retry: bool = False, extra: Metadata = (),
              to: Destination | None = None) -> bytes:
         """Sends a call until it has a result or the timeout has passed. The first attempt may go to the leader of `to`."""
-        deadline = time.monotonic() + self.timeout
+        # No attempt that may have taken effect began before this time.
+        window_start = time.monotonic()
+        window = _CALLER_RETRY_WINDOW_SECONDS if is_retry else _RETRY_WINDOW_SECONDS
+        deadline = window_start + self.timeout
         # A frozen server must not use up the whole timeout. A slow call gets twice the time in its next attempt.
         patience = self.timeout if len(self.servers) == 1 or repeat is Repeat.NEVER else self.timeout / 4
+        if repeat is Repeat.BY_REQUEST_ID and len(self.servers) > 1:
+            patience = min(patience, window / 4)
         may_have_happened = is_retry
         router = self.router()
         leader = None if router is None or to is None else router.leader(to)
@@ -193,6 +202,8 @@ class Connection:
         attempt = 0
         while True:
             server = self.server
+            if not may_have_happened:
+                window_start = time.monotonic()
             metadata = self._headers() + extra + (_RETRY if may_have_happened else ())
             try:
                 return self._wire().call(server, method, request, metadata, max(0.001, min(patience, deadline - time.monotonic())))
@@ -207,7 +218,8 @@ class Connection:
                 attempt += 1
                 pause = backoff(attempt // len(self.servers))
                 if (not transient or failure.region_unavailable or (lost and repeat is Repeat.NEVER)
-                        or time.monotonic() + pause >= deadline):
+                        or time.monotonic() + pause >= deadline
+                        or (may_have_happened and time.monotonic() + pause >= window_start + window)):
                     last = as_error(failure, server)
                     if may_have_happened and (failure.reason is None or failure.reason in _INCONCLUSIVE_REASONS):
                         raise UnknownOutcome("UNKNOWN_OUTCOME", f"{method} may or may not have happened: {last}") from None

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * A wrapper that repeats calls while the database is unavailable. The client itself retries only lost connections, whereas a node without a leader rejects
@@ -28,10 +29,16 @@ public final class RetryingNamespace {
 
     private final Namespace namespace;
     private final long timeoutNanos;
+    private final LongSupplier clockNanos;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /** @param timeout the time after which a call is not repeated any more */
     public RetryingNamespace(Namespace target, Duration timeout) {
+        this(target, timeout, System::nanoTime);
+    }
+
+    RetryingNamespace(Namespace target, Duration timeout, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.timeoutNanos = timeout.toNanos();
         this.namespace = wrap(Namespace.class, target);
     }
@@ -67,16 +74,28 @@ public final class RetryingNamespace {
 
     private Object call(Object target, Method method, Object[] arguments) {
         int last = method.getParameterCount() - 1;
-        if (last >= 0 && arguments[last] == null && method.getParameterTypes()[last] == RequestId.class) {
+        boolean hasId = last >= 0 && method.getParameterTypes()[last] == RequestId.class;
+        if (hasId && arguments[last] == null) {
             arguments[last] = newRequestId();
         }
-        long start = System.nanoTime();
+        long start = clockNanos.getAsLong();
+        NamespaceException unknown = null;
+        long windowStart = start;
         for (int failures = 1;; failures++) {
+            if (unknown == null) {
+                windowStart = clockNanos.getAsLong();
+            } else if (clockNanos.getAsLong() - windowStart >= RequestId.RETRY_WINDOW.toNanos()) {
+                // Once the server has deleted the response, it would apply the change again.
+                throw unknown;
+            }
             try {
                 return NamespaceCall.call(target, method, arguments);
             } catch (NamespaceException e) {
-                if (!isTemporary(e) || System.nanoTime() - start >= timeoutNanos || !pause(failures)) {
+                if (!isTemporary(e) || clockNanos.getAsLong() - start >= timeoutNanos || !pause(failures)) {
                     throw e;
+                }
+                if (hasId && e.reason() == Reason.UNKNOWN_OUTCOME) {
+                    unknown = e;
                 }
             }
         }

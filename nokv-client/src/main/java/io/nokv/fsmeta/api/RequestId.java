@@ -1,7 +1,12 @@
 package io.nokv.fsmeta.api;
 
+import java.time.Duration;
+
 /** Chosen by the client, unique per mutation: a retry with the same id gets the first answer for at least 10 minutes. */
 public record RequestId(long high, long low) {
+    /** How long after its first attempt a change may be sent again. The server keeps the response for 15 minutes. */
+    public static final Duration RETRY_WINDOW = Duration.ofMinutes(10);
+
     private static final int DIRECTORY_BITS = Long.SIZE - 1 - Identifiers.INODE_SEQUENCE_BITS;
     /** The upper 25 bits of an id that names a directory. */
     private static final long MARK = 0x1A3D8E1L;

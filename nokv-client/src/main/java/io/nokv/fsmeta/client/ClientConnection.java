@@ -63,7 +63,7 @@ final class ClientConnection {
                 ? null
                 : new LeaderRouter(channel, new LeaderConnections(options, hint -> connectTo(hint, all)));
         retries = new Retries(loop, channel, options.host() + ":" + options.port(),
-                options.maxAttempts(), failover);
+                options.maxAttempts(), failover, System::nanoTime);
         transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
         retries.through(transport);
         watches = new WatchLines(retries);
@@ -106,7 +106,7 @@ final class ClientConnection {
             case POINT_READ, READ, IDEMPOTENT, CHANGE -> true; // every change has an id, see #id
             case ADMIN, STREAM -> false;
         };
-        return new Exchange<>(rpc, request, repeatable, retries.nanos() + options.deadline().toNanos(), retries);
+        return new Exchange<>(rpc, request, repeatable, options.deadline().toNanos(), retries);
     }
 
     private <Q, R> void send(Exchange<Q, R> exchange, @Nullable Destination to) {

@@ -6,12 +6,14 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -20,6 +22,8 @@ import java.util.function.Function;
  * what they write is seen by the next.
  */
 final class Exchange<Q, R> {
+    /** The caller's own retry can begin at the end of {@link RequestId#RETRY_WINDOW}, and must end before the server deletes the response. */
+    private static final long CALLER_RETRY_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(4);
     private static final VarHandle OUTCOME;
 
     static {
@@ -46,6 +50,8 @@ final class Exchange<Q, R> {
     private int attempts = 1;
     private int moves;
     private boolean mayHaveHappened;
+    /** No attempt that may have taken effect began before this time. */
+    private long windowStartNanos;
     /** Whether the server has reported that the call needs a region without a majority. No attempt follows then. */
     private boolean isRegionUnavailable;
 
@@ -56,13 +62,14 @@ final class Exchange<Q, R> {
 
     /**
      * @param repeatable whether sending it again after it may have arrived does no harm
-     * @param deadlineNanos on the clock of {@code retries}
+     * @param timeoutNanos for all attempts together
      */
-    Exchange(Rpc<Q, R> rpc, Q request, boolean repeatable, long deadlineNanos, Retries retries) {
+    Exchange(Rpc<Q, R> rpc, Q request, boolean repeatable, long timeoutNanos, Retries retries) {
         this.rpc = rpc;
         this.request = request;
         this.repeatable = repeatable;
-        this.deadlineNanos = deadlineNanos;
+        this.windowStartNanos = retries.nanos();
+        this.deadlineNanos = windowStartNanos + timeoutNanos;
         this.retries = retries;
         this.isRepeatedByCaller = rpc.kind() == Rpc.Kind.CHANGE && retries.unresolved().contains(request);
     }
@@ -95,6 +102,27 @@ final class Exchange<Q, R> {
         return deadlineNanos - retries.nanos();
     }
 
+    /**
+     * Returns whether another attempt may begin after a pause. A change that may have taken effect is sent only while the server keeps its response;
+     * afterwards it would be applied again.
+     */
+    boolean admitRetry(long pauseNanos) {
+        long start = retries.nanos() + pauseNanos;
+        if (start - deadlineNanos >= 0) {
+            return false;
+        }
+        if (rpc.kind() != Rpc.Kind.CHANGE) {
+            return true;
+        }
+        if (isRepeatedByCaller || context.isRetry()) {
+            return start - windowStartNanos < CALLER_RETRY_WINDOW_NANOS;
+        }
+        if (!mayHaveHappened) {
+            windowStartNanos = start;
+        }
+        return start - windowStartNanos < RequestId.RETRY_WINDOW.toNanos();
+    }
+
     boolean isDone() {
         return outcome != null;
     }
@@ -111,10 +139,15 @@ final class Exchange<Q, R> {
      */
     private boolean leaveLeader(boolean mayHaveRun) {
         RoutedCall call = routed;
-        if (call == null || !call.leaveLeader() || retries.isClosed() || remainingNanos() <= 0) {
+        if (call == null || !call.leaveLeader() || retries.isClosed()) {
             return false;
         }
+        boolean before = mayHaveHappened;
         mayHaveHappened |= mayHaveRun && changes();
+        if (!admitRetry(0)) {
+            mayHaveHappened = before;
+            return false;
+        }
         retries.send(this);
         return true;
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * When an exchange is sent again: after exponential back-off with full jitter (Brooker, "Exponential Backoff And Jitter",
@@ -29,6 +30,7 @@ final class Retries {
     private final String target;
     private final int maxAttempts;
     private final ServerFailover failover;
+    private final LongSupplier clockNanos;
     private final UnresolvedRequests unresolved = new UnresolvedRequests();
 
     /** Those between two attempts: when the client is closed nobody else would end them. */
@@ -39,7 +41,8 @@ final class Retries {
     private volatile boolean closed;
 
     Retries(EventLoop loop, ManagedChannel channel, String target, int maxAttempts,
-            ServerFailover failover) {
+            ServerFailover failover, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.failover = failover;
         this.loop = loop;
         this.channel = channel;
@@ -56,7 +59,7 @@ final class Retries {
     }
 
     long nanos() {
-        return System.nanoTime();
+        return clockNanos.getAsLong();
     }
 
     /** The server, for messages. */
@@ -70,7 +73,7 @@ final class Retries {
             return false;
         }
         long wait = pauseNanos(attempts);
-        if (wait >= exchange.remainingNanos()) {
+        if (!exchange.admitRetry(wait)) {
             return false;
         }
         waiting.add(exchange);
