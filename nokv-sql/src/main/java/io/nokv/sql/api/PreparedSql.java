@@ -33,6 +33,11 @@ public interface PreparedSql {
         return false;
     }
 
+    /** Returns whether it is a query without side effects, which can be executed again if its response is lost. */
+    default boolean isRepeatable() {
+        return false;
+    }
+
     /** Whether it changes who may use the database, which concerns no mount. */
     default boolean isAboutUsers() {
         return false;

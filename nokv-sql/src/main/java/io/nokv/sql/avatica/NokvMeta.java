@@ -459,8 +459,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
         }
         s.cursor = new RowCursor(JdbcRows.of(result, s.prepared.columns(), c.options),
-                s.prepared.kind() == PreparedSql.Kind.CHANGE, c.keptFrames);
-        Frame first = read(s, 0, firstFrameRows);
+                s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), c.keptFrames);
+        Frame first = read(c, s, 0, firstFrameRows);
         if (first.done) {
             s.closeCursor();
         }
@@ -472,11 +472,14 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     }
 
     /** A failing read ends the result. */
-    private static Frame read(OpenStatement s, long offset, int rows) {
+    private static Frame read(ClientConnection c, OpenStatement s, long offset, int rows) {
         boolean read = false;
         try {
             Frame frame = s.cursor.frame(offset, rows);
             read = true;
+            if (s.prepared.isRepeatable()) {
+                c.replay.markRepeatable(RequestContext.current());
+            }
             return frame;
         } finally {
             if (!read) {
@@ -501,7 +504,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
             c.serves(h.id);
             try {
-                return read(s, offset, fetchMaxRowCount);
+                return read(c, s, offset, fetchMaxRowCount);
             } finally {
                 dropWhenFinished(c, s);
             }

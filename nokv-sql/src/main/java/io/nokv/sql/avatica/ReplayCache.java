@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 /**
  * The recent answers of one connection by request id, so that a request sent again because its answer was lost gets the
  * first answer and is not executed again. Thread-safe. Keeps at most 16 answers and, beyond the newest, 128 KiB, or less if memory is short. A large
- * answer to a request that changed nothing is not kept: the request is served again.
+ * answer to a {@linkplain #markRepeatable repeatable} request is not kept: the request is served again.
  */
 public final class ReplayCache {
     private static final int MAX_ANSWERS = 16;
@@ -28,6 +28,8 @@ public final class ReplayCache {
     private boolean closed;
     private long bytes;
     private String askedAgain;
+    /** The context of the latest repeatable request. */
+    private volatile RequestContext repeatable;
 
     ReplayCache(Scheduler scheduler, MemoryPool pool) {
         this.scheduler = scheduler;
@@ -56,16 +58,21 @@ public final class ReplayCache {
         return requestId.equals(askedAgain);
     }
 
+    /** Records that the request with this context only reads rows, and can be served again without side effects. */
+    void markRepeatable(RequestContext context) {
+        repeatable = context;
+    }
+
     /**
      * Gives the answer to everybody who sent this id meanwhile, and keeps it.
      *
-     * @param changesNothing whether the request may be served again instead
+     * @param context the instance with which the request was served
      */
-    public void settle(String requestId, Answer answer, boolean changesNothing) {
+    public void settle(String requestId, Answer answer, RequestContext context) {
         Promise<Answer> promise;
         synchronized (this) {
             promise = answers.get(requestId);
-            if (changesNothing && answer.body().length > LARGE_BYTES) {
+            if (context == repeatable && answer.body().length > LARGE_BYTES) {
                 answers.remove(requestId);
                 promise.complete(answer);
                 return;

@@ -35,7 +35,7 @@ final class RowCursor implements AutoCloseable {
     private Meta.Frame last;
     private long lastBytes;
 
-    /** @param isOfChange whether the rows are those of a change that may have committed; a lack of memory then does not fail them */
+    /** @param isOfChange whether the rows are those of a change or claim that may have committed; a lack of memory then does not fail them */
     RowCursor(SqlResult result, boolean isOfChange, MemoryPool kept) {
         this.isOfChange = isOfChange;
         this.result = result;

@@ -59,6 +59,11 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
     }
 
     @Override
+    public boolean isRepeatable() {
+        return !plan.changes() && !plan.locks() && !plan.isVolatile();
+    }
+
+    @Override
     public boolean isSessionLocal() {
         return plan.changes() && !plan.claims() && !plan.hasPart(ChangePart::changesNamespace);
     }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
 import org.apache.calcite.avatica.remote.LocalService;
 import org.apache.calcite.avatica.remote.Service;
@@ -88,7 +87,6 @@ final class RequestDesk {
         /** Null: the answer is not remembered. */
         private volatile ReplayCache replay;
         private volatile boolean ended;
-        private boolean changedNothing;
         /** Null until it is decoded. */
         private Service.Request request;
         /** The memory of the decoded request. */
@@ -167,7 +165,6 @@ final class RequestDesk {
         private ReplayCache.Answer answer() {
             try {
                 Service.Response response = envelope.context().run(() -> Dispatch.apply(service, request));
-                changedNothing = isRows(response);
                 return new ReplayCache.Answer(200, codec.encode(response));
             } catch (IOException | RuntimeException | Error e) {
                 return refusal(envelope.body(), Failures.translate(e));
@@ -192,18 +189,10 @@ final class RequestDesk {
             ended = true;
             decoded.close();
             if (replay != null) {
-                replay.settle(envelope.requestId(), answer, changedNothing);
+                replay.settle(envelope.requestId(), answer, envelope.context());
             }
             answered.accept(answer);
         }
-    }
-
-    /** Whether the answer is rows of a query and no change with RETURNING. Functions with an effect give few rows. */
-    private static boolean isRows(Service.Response response) {
-        return response instanceof Service.FetchResponse
-                || response instanceof Service.ExecuteResponse executed
-                        && executed.results.stream().allMatch(result -> result.signature != null
-                                && result.signature.statementType == Meta.StatementType.SELECT);
     }
 
     /** Ends a running statement; the answer is "true" or "false". */

@@ -18,25 +18,26 @@ import java.util.function.Predicate;
  * @param parts the main statement and the changes in its WITH clause; empty if nothing is changed
  * @param locks whether it executes a FOR UPDATE or FOR SHARE clause, or claims changes
  * @param claims whether it calls CLAIM_CHANGES, so that it writes even if it changes no table
+ * @param isVolatile whether it calls a volatile function, or one with side effects
  * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-        OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean usesPaths,
+        OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean isVolatile,
+        boolean usesPaths,
         boolean cheap, StatementFragments fragments, List<ChangePart> parts) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
             OuterSlots outerSlots, Change change, boolean brief) {
-        this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, null,
+        this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, false, null,
                 List.of());
     }
 
-    PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean byPaths,
-            boolean isCheap,
-            List<ChangePart> changes) {
+    PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean callsVolatile,
+            boolean byPaths, boolean isCheap, List<ChangePart> changes) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
-                claimsChanges, byPaths, isCheap, all, changes);
+                claimsChanges, callsVolatile, byPaths, isCheap, all, changes);
     }
 
     /** Returns whether the statement or an item of its WITH clause changes a table. */

@@ -119,8 +119,8 @@ public final class SqlPlanner {
                     new StatementFragments.Text(sql, declared, Dialect.exact(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
-                    .with(fragments, statement.locks || statement.claims, statement.claims, statement.usesPaths,
-                            statement.cheap, statement.changes);
+                    .with(fragments, statement.locks || statement.claims, statement.claims, statement.isVolatile,
+                            statement.usesPaths, statement.cheap, statement.changes);
             warm = true;
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
@@ -192,6 +192,7 @@ public final class SqlPlanner {
         private List<ChangePart> changes = List.of();
         private boolean locks;
         private boolean claims;
+        private boolean isVolatile;
         private boolean usesPaths;
         private boolean cheap = true;
 
@@ -402,6 +403,9 @@ public final class SqlPlanner {
             Volatility.walk(converted.rel, _ -> true, node -> claims |= node instanceof RexCall call
                     && call.getOperator() instanceof FunctionOperator own
                     && own.function() == TableFunction.CLAIM_CHANGES);
+            Volatility.walk(converted.rel, _ -> true, node -> isVolatile |= node instanceof RexCall call
+                    && (!call.getOperator().isDeterministic()
+                            || StatementRelations.hasSideEffects(call.getOperator().getName())));
             if (converter.locksRows() || (rewritten.change() != null && rewritten.change().table() != null)) {
                 usesPaths |= PathUse.in(validated, rewritten.change());
             }

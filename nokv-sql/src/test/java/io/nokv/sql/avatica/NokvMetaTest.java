@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.sql.engine.ProbedEngine;
 import io.nokv.sql.engine.TestSql;
+import io.nokv.testing.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +65,20 @@ class NokvMetaTest {
 
     private static String state(Runnable body) {
         return assertThrows(AvaticaRuntimeException.class, body::run).getSqlState();
+    }
+
+    @Test
+    void theRowsOfACommittedClaimAreSentEvenIfMemoryIsShort() {
+        ConnectionHandle c = open("c");
+        execute(c, 1, "INSERT INTO journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)", 10);
+        execute(c, 1, "INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/'))", 10);
+        execute(c, 1, "INSERT INTO files (path) VALUES ('/a')", 10);
+        Await.until("the journal to have the change", () -> engine.changeCount() == 1);
+        try (Reservation memory = new Reservation(new MemoryPool("responses", 1), 0)) {
+            Meta.Frame frame = new RequestContext("", "", 0, 0, memory, null)
+                    .run(() -> execute(c, 1, "SELECT path FROM CLAIM_CHANGES('c')", 10)).firstFrame;
+            assertEquals(List.of(List.of("/a")), frame.rows);
+        }
     }
 
     @Test

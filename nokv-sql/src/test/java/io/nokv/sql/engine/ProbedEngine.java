@@ -61,6 +61,11 @@ public final class ProbedEngine implements SqlEngine {
         return number("SELECT count(*) FROM files", List.of());
     }
 
+    /** Returns the number of changes in the journal. */
+    public long changeCount() {
+        return number("SELECT count(*) FROM changes", List.of());
+    }
+
     private long number(String sql, List<Object> parameters) {
         try (SqlSession session = engine.open(new SessionOptions(MOUNT, ""));
                 SqlResult result = session.execute(session.prepare(sql), parameters, 1, 0, 0)) {
