@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
@@ -37,17 +38,19 @@ public final class ChangeRewriter {
     public record Rewritten(SqlNode query, Change change, GivenRows rows) {}
 
     /** Fails with 0A000 for a statement that is neither a query nor a change, and with 42501 for what cannot be changed. */
-    public static Rewritten rewrite(ParsedStatement.Planned parsed, RelationResolver relations) {
+    public static Rewritten rewrite(ParsedStatement.Planned parsed, RelationResolver relations,
+            List<Column.Type> declared) {
         SqlNode tree = parsed.tree();
         SqlNode body = body(tree);
         if (!body.isA(SqlKind.DML)) {
             if (!tree.isA(SqlKind.QUERY)) {
                 throw SqlState.NOT_SUPPORTED.failure(tree.getKind().sql + " is not supported");
             }
-            return new Rewritten(new TreeRewriter().rewrite(CatalogQueries.rewrite(relations.resolve(tree))), null,
+            return new Rewritten(new TreeRewriter(declared).rewrite(CatalogQueries.rewrite(relations.resolve(tree))),
+                    null,
                     null);
         }
-        UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter().rewrite(relations
+        UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter(declared).rewrite(relations
                 .resolve(withBody(tree, query)));
         ChangeTarget target = new ChangeTarget(body, relations);
         target.allow(parsed.clauses().overriding());

@@ -60,7 +60,7 @@ public final class ReturningClause {
         NamespaceTable table = target.table();
         if (table == null) {
             query.setFrom(target.in(TempTable.Form.CURRENT.schema()));
-            return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null, null);
+            return new ChangeRewriter.Rewritten(new TreeRewriter(List.of()).rewrite(query), null, null);
         }
         if (table.changesAtOnce()) {
             throw SqlState.NOT_SUPPORTED
@@ -74,7 +74,7 @@ public final class ReturningClause {
                     new SqlDynamicParam(parameters + key.size(), pos)));
         }
         query.setWhere(key.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow());
-        return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null, null);
+        return new ChangeRewriter.Rewritten(new TreeRewriter(List.of()).rewrite(query), null, null);
     }
 
     /** Returns the columns of other tables that RETURNING uses. The query of the change selects them after its given columns. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
@@ -61,9 +62,14 @@ final class TreeRewriter extends SqlShuttle {
             "read_version");
     private static final Set<SqlOperator> ASSOCIATIVE = Set.of(SqlStdOperatorTable.AND, SqlStdOperatorTable.OR,
             SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
-    private static final List<Function<SqlCall, SqlNode>> COMPOSITE_VALUES = List.of(SetFunctions::rewrite,
-            ArrayExpressions::rewrite, RowPredicates::rewrite, NullTests::counted);
+    private final List<Function<SqlCall, SqlNode>> compositeValues;
     private SqlNode root;
+
+    /** @param declared the types that the client declared for the first parameters */
+    TreeRewriter(List<Column.Type> declared) {
+        compositeValues = List.of(call -> SetFunctions.rewrite(call, declared), ArrayExpressions::rewrite,
+                RowPredicates::rewrite, NullTests::counted);
+    }
 
     /** 54001 when the tree is too deep. */
     SqlNode rewrite(SqlNode tree) {
@@ -81,7 +87,7 @@ final class TreeRewriter extends SqlShuttle {
         if (recursive != null) {
             return recursive;
         }
-        for (Function<SqlCall, SqlNode> rewriting : COMPOSITE_VALUES) {
+        for (Function<SqlCall, SqlNode> rewriting : compositeValues) {
             SqlNode replacement = rewriting.apply(parsed);
             if (replacement != null) {
                 return replacement.accept(this);
@@ -278,6 +284,11 @@ final class TreeRewriter extends SqlShuttle {
                 values[i] = FunctionOperator.REQUIRED.createCall(pos, values[i],
                         SqlLiteral.createCharString(name + " of " + function.name(), pos));
             }
+        }
+        if (function == TableFunction.GENERATE_SERIES && positional.size() < 3) {
+            // As in PostgreSQL, a positional step of NULL is not the default, and gives no rows.
+            SqlParserPos pos = call.getParserPosition();
+            values[2] = Trees.call("COALESCE", pos, List.of(values[2], SqlLiteral.createExactNumeric("1", pos)));
         }
         return operator.createCall(call.getParserPosition(), values);
     }

@@ -265,7 +265,7 @@ public final class SqlPlanner {
         }
 
         private Part part(ParsedStatement.Planned parsed, @Nullable String name) {
-            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations);
+            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations, declared);
             Converted rows = planned(rewritten);
             Operator query = rows.plan.operator();
             Change change = rewritten.change();

@@ -66,7 +66,7 @@ public final class ScalarAliases extends SqlBasicVisitor<@Nullable Void> {
             collect(join.getLeft());
             collect(join.getRight());
         } else if (from instanceof SqlCall as && as.getKind() == SqlKind.AS && as.operandCount() <= 3) {
-            SqlCall function = SetFunctions.functionOf(as.operand(0));
+            SqlCall function = SetFunctions.functionOf(as.operand(0), List.of());
             List<String> own = function == null ? List.of() : SetFunctions.columnsOf(function);
             String alias = as.<SqlIdentifier>operand(1).getSimple();
             if (own.size() == 1) {

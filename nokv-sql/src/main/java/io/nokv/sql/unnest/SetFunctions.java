@@ -1,5 +1,6 @@
 package io.nokv.sql.unnest;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
@@ -61,11 +62,15 @@ public final class SetFunctions {
         return function + " " + column;
     }
 
-    /** Returns the replacement of a call, or null if it is neither a set-returning function nor a FROM item with one. */
-    public static @Nullable SqlNode rewrite(SqlCall call) {
+    /**
+     * Returns the replacement of a call, or null if it is neither a set-returning function nor a FROM item with one.
+     *
+     * @param declared the types that the client declared for the first parameters
+     */
+    public static @Nullable SqlNode rewrite(SqlCall call, List<Column.Type> declared) {
         return switch (call.getKind()) {
-            case AS -> table(call.operand(0), call.getOperandList().subList(1, call.operandCount()));
-            case UNNEST, COLLECTION_TABLE -> table(call, List.of());
+            case AS -> table(call.operand(0), call.getOperandList().subList(1, call.operandCount()), declared);
+            case UNNEST, COLLECTION_TABLE -> table(call, List.of(), declared);
             case DOT -> field(call.operand(0), call.operand(1).toString());
             case OTHER_FUNCTION -> inExpression(call);
             default -> null;
@@ -111,37 +116,46 @@ public final class SetFunctions {
     }
 
     /** Returns the call of a set-returning function that a FROM item without its alias consists of, or null. */
-    static @Nullable SqlCall functionOf(SqlNode item) {
+    static @Nullable SqlCall functionOf(SqlNode item, List<Column.Type> declared) {
         return switch (item.getKind()) {
-            case LATERAL -> functionOf(((SqlCall) item).operand(0));
+            case LATERAL -> functionOf(((SqlCall) item).operand(0), declared);
             case UNNEST -> (SqlCall) item;
             // The table function GENERATE_SERIES takes integers, and arguments by name.
             case COLLECTION_TABLE -> ((SqlCall) item).operand(0) instanceof SqlCall call
                     && COLUMNS.containsKey(functionName(call))
-                    && (!functionName(call).equals("generate_series") || !isWholeSeries(call.getOperandList()))
-                            ? call
-                            : null;
+                    && (!functionName(call).equals("generate_series")
+                            || !isWholeSeries(call.getOperandList(), declared))
+                                    ? call
+                                    : null;
             default -> null;
         };
     }
 
-    /** Whether the text of the arguments shows that the series has whole numbers. Otherwise their types decide. */
-    private static boolean isWholeSeries(List<SqlNode> arguments) {
+    /** Whether the text and the declared types of the arguments show that the series has whole numbers. Otherwise their types decide. */
+    private static boolean isWholeSeries(List<SqlNode> arguments, List<Column.Type> declared) {
         for (int i = 0; i < arguments.size(); i++) {
             SqlNode argument = arguments.get(i);
             if (argument.getKind() == SqlKind.ARGUMENT_ASSIGNMENT) {
                 return true;
             }
             boolean computed = !(argument instanceof SqlLiteral || argument instanceof SqlDynamicParam);
-            if (isFractionOrTime(argument) || (computed && i != 1)) {
+            if (isFractionOrTime(argument, arguments, declared) || (computed && i != 1)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean isFractionOrTime(SqlNode argument) {
+    private static boolean isFractionOrTime(SqlNode argument, List<SqlNode> arguments, List<Column.Type> declared) {
         return switch (argument) {
+            case SqlDynamicParam parameter -> switch (typeOf(parameter, declared)) {
+                case DECIMAL, DOUBLE, REAL, INTERVAL -> true;
+                // With a whole number as the step, or without a step, a time stands for its milliseconds.
+                case TIMESTAMP, LOCAL_TIMESTAMP, DATE -> arguments.size() == 3
+                        && arguments.getLast() instanceof SqlDynamicParam step
+                        && typeOf(step, declared) == Column.Type.NULL;
+                default -> false;
+            };
             case SqlNumericLiteral number -> !number.isInteger();
             case SqlCharStringLiteral text -> !text.getValueAs(String.class).matches("[\\s+\\-\\d]*")
                     || text.getValueAs(String.class).lastIndexOf('-') > 0;
@@ -152,13 +166,17 @@ public final class SetFunctions {
         };
     }
 
+    private static Column.Type typeOf(SqlDynamicParam parameter, List<Column.Type> declared) {
+        return parameter.getIndex() < declared.size() ? declared.get(parameter.getIndex()) : Column.Type.NULL;
+    }
+
     static List<String> columnsOf(SqlCall function) {
         return COLUMNS.getOrDefault(functionName(function), List.of());
     }
 
     /** @param alias the name of the table and those of its first columns, or nothing */
-    private static @Nullable SqlNode table(SqlNode item, List<SqlNode> alias) {
-        SqlCall function = functionOf(item);
+    private static @Nullable SqlNode table(SqlNode item, List<SqlNode> alias, List<Column.Type> declared) {
+        SqlCall function = functionOf(item, declared);
         if (function == null) {
             return null;
         }

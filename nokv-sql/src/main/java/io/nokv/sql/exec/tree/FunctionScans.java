@@ -161,10 +161,10 @@ public final class FunctionScans {
 
     /** (first, last, step); NULL gives nothing, as in PostgreSQL. */
     private static Source series(Object[] a) {
-        if (a[0] == null || a[1] == null) {
+        if (a[0] == null || a[1] == null || a[2] == null) {
             return Source.of(List.of());
         }
-        long step = a[2] == null ? 1 : Values.whole(a[2]);
+        long step = Values.whole(a[2]);
         // A fractional end, such as sum(size) / 4, is only a bound: the values stay whole.
         long last = Values.whole(a[1] instanceof BigDecimal end
                 ? end.setScale(0, step > 0 ? RoundingMode.FLOOR : RoundingMode.CEILING)
