@@ -130,6 +130,17 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public PreparedSql retype(PreparedSql statement, List<Column.Type> declared) {
+            long start = System.nanoTime();
+            try {
+                return executor.retype(statement, declared);
+            } catch (SqlFailure e) {
+                observer.ended(statement.sql(), options, System.nanoTime() - start, e);
+                throw e;
+            }
+        }
+
+        @Override
         public void checkSyntax(String sql) {
             long start = System.nanoTime();
             try {

@@ -18,6 +18,9 @@ public interface SqlExecutor extends AutoCloseable {
     /** Like {@link SqlSession#prepare(String, List)}, for any statement but a session command. */
     PreparedSql prepare(String sql, List<Column.Type> declared);
 
+    /** See {@link SqlSession#retype}. */
+    PreparedSql retype(PreparedSql statement, List<Column.Type> declared);
+
     /** See {@link SqlSession#checkSyntax}. */
     void checkSyntax(String sql);
 

@@ -21,6 +21,9 @@ public interface SqlSession extends AutoCloseable {
      */
     PreparedSql prepare(String sql, List<Column.Type> declared);
 
+    /** Prepares a statement again with other declared types, in the dialect in which it was first prepared. */
+    PreparedSql retype(PreparedSql statement, List<Column.Type> declared);
+
     /** Fails with 42601 if the statement has a syntax error. It does not resolve names or plan. */
     void checkSyntax(String sql);
 

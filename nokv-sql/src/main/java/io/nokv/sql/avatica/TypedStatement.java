@@ -22,15 +22,13 @@ final class TypedStatement {
     private static final List<Column.Type> PROVISIONAL_TYPES = List.of(Column.Type.BIGINT, Column.Type.TIMESTAMP,
             Column.Type.BOOLEAN);
 
-    private final String sql;
     private final PreparedSql inferred;
     private final boolean provisional;
     private List<Column.Type> declared = List.of();
     private PreparedSql latest;
 
-    private TypedStatement(String sql, PreparedSql inferred, boolean provisional) {
+    private TypedStatement(PreparedSql inferred, boolean provisional) {
         this.provisional = provisional;
-        this.sql = sql;
         this.inferred = inferred;
         this.latest = inferred;
     }
@@ -38,14 +36,14 @@ final class TypedStatement {
     /** Prepares a statement. One that is valid only with declared types, such as {@code ? + ?}, is described provisionally. */
     static TypedStatement prepare(SqlSession session, String sql) {
         try {
-            return new TypedStatement(sql, session.prepare(sql), false);
+            return new TypedStatement(session.prepare(sql), false);
         } catch (SqlFailure untyped) {
             int marks = TYPE_ERRORS.contains(untyped.sqlState())
                     ? (int) sql.chars().filter(c -> c == '?' || c == '$').count()
                     : 0;
             for (Column.Type type : marks == 0 ? List.<Column.Type>of() : PROVISIONAL_TYPES) {
                 try {
-                    return new TypedStatement(sql, session.prepare(sql, Collections.nCopies(marks, type)), true);
+                    return new TypedStatement(session.prepare(sql, Collections.nCopies(marks, type)), true);
                 } catch (SqlFailure typed) {
                     untyped.addSuppressed(typed);
                 }
@@ -72,7 +70,7 @@ final class TypedStatement {
             for (int i = 0; i < types.size(); i++) {
                 wanted.add(declaration(types, i));
             }
-            latest = session.prepare(sql, wanted);
+            latest = session.retype(inferred, wanted);
             declared = wanted;
         }
         return latest;

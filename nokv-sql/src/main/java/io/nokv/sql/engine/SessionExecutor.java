@@ -91,15 +91,27 @@ final class SessionExecutor implements SqlExecutor {
         return switch (StatementParser.definition(sql)) {
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
-            case RelationStatement.CreateTableAs table -> {
-                Prepared query = plans.prepare(table.query(), declared);
-                yield new PreparedRelationStatement(sql, table, query,
-                        !query.plan().hasPart(ChangePart::changesNamespace));
-            }
+            case RelationStatement.CreateTableAs table -> withQuery(sql, table, plans.prepare(table.query(), declared));
             case RelationStatement statement ->
                 new PreparedRelationStatement(sql, statement, null, tempCommands.handles(statement));
             case null, default -> plans.prepare(sql, declared);
         };
+    }
+
+    @Override
+    public PreparedSql retype(PreparedSql statement, List<Column.Type> declared) {
+        requireOpen();
+        return switch (statement) {
+            case Prepared prepared -> plans.retype(prepared, declared);
+            case PreparedRelationStatement table when table.query() != null ->
+                withQuery(table.sql(), table.statement(), plans.retype(table.query(), declared));
+            default -> statement;
+        };
+    }
+
+    private static PreparedSql withQuery(String sql, RelationStatement createTable, Prepared query) {
+        return new PreparedRelationStatement(sql, createTable, query,
+                !query.plan().hasPart(ChangePart::changesNamespace));
     }
 
     @Override

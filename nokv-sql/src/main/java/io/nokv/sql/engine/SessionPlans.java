@@ -43,8 +43,16 @@ final class SessionPlans {
     }
 
     Prepared prepare(String sql, List<Column.Type> declared) {
-        return plan(sql, declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared),
-                dialect.get(),
+        return prepare(sql, declared, dialect.get());
+    }
+
+    /** Plans a statement again with other declared types, in its own dialect. */
+    Prepared retype(Prepared prepared, List<Column.Type> declared) {
+        return prepare(prepared.sql(), declared, prepared.dialect());
+    }
+
+    private Prepared prepare(String sql, List<Column.Type> declared, Dialect in) {
+        return plan(sql, declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared), in,
                 temporary.current().definitions());
     }
 

@@ -81,6 +81,17 @@ public record Preparer(SqlExecutor executor, Transaction transaction, Portals po
         return new Statement(text, verb, command, null, List.of(), inner.types(), inner);
     }
 
+    /** Returns a session command with other declared types. The query of DECLARE or COPY keeps its dialect. */
+    Statement retype(Statement command, int[] declared) {
+        Statement query = command.inner();
+        if (query == null || query.prepared() == null) {
+            return command;
+        }
+        Statement inner = describe(query.sql(), query.verb(),
+                executor.retype(query.prepared(), declaredTypes(declared)), declared);
+        return new Statement(command.sql(), command.verb(), command.command(), null, List.of(), inner.types(), inner);
+    }
+
     /** Checks the syntax of a statement without preparing it. An unsupported statement fails only when its turn comes. */
     public void checkSyntax(String text) {
         try {
@@ -115,8 +126,10 @@ public record Preparer(SqlExecutor executor, Transaction transaction, Portals po
     }
 
     private Statement plan(String text, String verb, int[] declared) {
-        PreparedSql prepared = executor.prepare(text,
-                Arrays.stream(declared).mapToObj(Preparer::declaredType).toList());
+        return describe(text, verb, executor.prepare(text, declaredTypes(declared)), declared);
+    }
+
+    private static Statement describe(String text, String verb, PreparedSql prepared, int[] declared) {
         int[] types = types(prepared.describedParameters(), declared);
         if (verb.equals("WITH") && prepared.kind() == PreparedSql.Kind.CHANGE) {
             return new Statement(text, StatementParser.verb(text), null, prepared, prepared.columns(), types, null);
@@ -124,6 +137,10 @@ public record Preparer(SqlExecutor executor, Transaction transaction, Portals po
 
         return new Statement(text, verb, null, prepared, prepared.returnsRows() ? prepared.columns() : List.of(), types,
                 null);
+    }
+
+    private static List<Column.Type> declaredTypes(int[] oids) {
+        return Arrays.stream(oids).mapToObj(Preparer::declaredType).toList();
     }
 
     private static Column.Type declaredType(int oid) {

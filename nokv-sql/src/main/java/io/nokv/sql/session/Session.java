@@ -100,9 +100,19 @@ public final class Session implements SqlSession {
         if (command == null) {
             return executor.prepare(sql, declared);
         }
-        int[] oids = declared.stream().mapToInt(type -> type == Column.Type.NULL ? 0 : DataTypes.of(type).oid())
-                .toArray();
-        return new PreparedCommand(preparer.prepare(sql, oids));
+        return new PreparedCommand(preparer.prepare(sql, oids(declared)));
+    }
+
+    @Override
+    public PreparedSql retype(PreparedSql statement, List<Column.Type> declared) {
+        requireOpen();
+        return statement instanceof PreparedCommand command
+                ? new PreparedCommand(preparer.retype(command.statement(), oids(declared)))
+                : executor.retype(statement, declared);
+    }
+
+    private static int[] oids(List<Column.Type> declared) {
+        return declared.stream().mapToInt(type -> type == Column.Type.NULL ? 0 : DataTypes.of(type).oid()).toArray();
     }
 
     @Override
