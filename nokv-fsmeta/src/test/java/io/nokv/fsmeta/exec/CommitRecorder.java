@@ -13,6 +13,7 @@ import io.nokv.testing.Delays;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,7 @@ final class CommitRecorder extends ForwardingTxnRunner {
     private final class Recording extends ForwardingTxn {
         private final Object owner = asynchronous.getOrDefault(CallContext.current(), call.get());
         private final List<RowKey> rows = new ArrayList<>();
+        private final Map<Integer, Integer> rowsAtMark = new HashMap<>();
         private List<FeedEvent> events = List.of();
 
         Recording(Txn txn) {
@@ -118,6 +120,19 @@ final class CommitRecorder extends ForwardingTxnRunner {
         public void delete(byte[] key) {
             rows.add(RowKey.parse(key));
             txn.delete(key);
+        }
+
+        @Override
+        public int mark() {
+            int mark = txn.mark();
+            rowsAtMark.put(mark, rows.size());
+            return mark;
+        }
+
+        @Override
+        public void rollbackTo(int mark) {
+            txn.rollbackTo(mark);
+            rows.subList(rowsAtMark.get(mark), rows.size()).clear();
         }
 
         @Override

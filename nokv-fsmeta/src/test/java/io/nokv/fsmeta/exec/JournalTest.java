@@ -138,7 +138,9 @@ class JournalTest {
                 IntStream.range(0, 5).forEach(_ -> randomTransaction(fs, random));
                 JournalReplay copy = new JournalReplay(journaled(fs).namespace());
                 long earlier = fs.namespace().readVersion();
-                for (int step = 0, steps = Tier.size(60, 1_500); step < steps; step++) {
+                // Each step walks the tree, which takes a query per directory in PostgreSQL.
+                int steps = Tier.size(60, deployment == Deployment.POSTGRES ? Tier.soak(300, 1_500) : 1_500);
+                for (int step = 0; step < steps; step++) {
                     fs.clock.passMillis(1);
                     long version = earlier;
                     switch (random.nextInt(14)) {
