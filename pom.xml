@@ -73,7 +73,7 @@
     <!-- The profile linux sets this. -->
     <test.systemJvmArgs/>
     <!-- The tests are over before the optimizing compiler pays, except in the profile all. -->
-    <test.compilerLevel>1</test.compilerLevel>
+    <test.compilers>-XX:TieredStopAtLevel=1</test.compilers>
     <test.heap>1g</test.heap>
     <test.simulatorHeap>1g</test.simulatorHeap>
     <test.order>alphabetical</test.order>
@@ -355,7 +355,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{coverage.agent} ${test.jvmArgs} ${test.systemJvmArgs} -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
+          <argLine>@{coverage.agent} ${test.jvmArgs} ${test.systemJvmArgs} ${test.compilers}</argLine>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <useSystemClassLoader>true</useSystemClassLoader>
@@ -420,7 +420,8 @@
         <test.timeout>1d</test.timeout>
         <test.seeds/>
         <!-- Long tests are limited by the CPU: the optimizing compiler pays off, and a third JVM only delays the other two. -->
-        <test.compilerLevel>4</test.compilerLevel>
+        <!-- With its default limits for inlining, that compiler takes almost half of the CPU time. -->
+        <test.compilers>-XX:MaxInlineLevel=5 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700 -XX:LoopOptsCount=10 -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000</test.compilers>
         <test.waitingForks>2</test.waitingForks>
         <!-- RegionScansTest keeps five nodes with a million entries in one heap. -->
         <test.heap>3g</test.heap>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.cli.Main;
+import io.nokv.server.process.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,10 +46,10 @@ final class TestHosts implements AutoCloseable {
             Path command = Files.writeString(Files.createDirectory(home(host)).resolve("nokv"),
                     """
                             #!/bin/sh
-                            exec '%s/bin/java' -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
-                            --sun-misc-unsafe-memory-access=allow -cp '%s' %s "$@"
+                            exec '%s/bin/java' %s -cp '%s' %s "$@"
                             """
-                            .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"),
+                            .formatted(System.getProperty("java.home"), ClassArchive.shellOptions(),
+                                    ClassArchive.CLASS_PATH,
                                     Main.class.getName()));
             Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
         }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.server.KubernetesApiServer;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.Main;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
 import java.io.IOException;
@@ -59,10 +60,9 @@ final class PodProcesses implements AutoCloseable {
         this.api = api;
         this.namespace = namespace;
         this.directory = directory;
-        program("nokv", "exec '" + System.getProperty("java.home") + "/bin/java' -Xmx512m -XX:+UseSerialGC"
-                + " -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+        program("nokv", "exec '" + System.getProperty("java.home") + "/bin/java' " + ClassArchive.shellOptions()
                 + " -Djdk.net.hosts.file=\"$HOME/hosts\" -Djava.util.logging.config.file= $NOKV_JAVA_OPTS -cp '"
-                + System.getProperty("java.class.path") + "' " + Main.class.getName() + " \"$@\"\n");
+                + ClassArchive.CLASS_PATH + "' " + Main.class.getName() + " \"$@\"\n");
         program("getent", "exec grep \" $2\\$\" \"$HOME/hosts\"\n");
     }
 

@@ -22,7 +22,6 @@ public final class ServerProcess implements AutoCloseable {
     private static final long LIMIT_SECONDS = 300;
     /** The optimizing compiler pays off only in the long runs of the slow tier. */
     private static final String COMPILERS = "-XX:TieredStopAtLevel=" + Tier.size(1, 4);
-    private static final List<String> SMALL = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private final Process process;
     private final BufferedReader out;
@@ -62,7 +61,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Starts a command of another version. */
     static ServerProcess commandOf(OtherVersion version, Path log, String... arguments) throws IOException {
-        return run(version.classPath(), SMALL, Main.class, ProcessBuilder.Redirect.PIPE, log, arguments);
+        return run(version.classPath(), ClassArchive.SMALL, Main.class, ProcessBuilder.Redirect.PIPE, log, arguments);
     }
 
     /** Starts a client program, and waits for its ready line. */
@@ -87,7 +86,7 @@ public final class ServerProcess implements AutoCloseable {
 
     private static ServerProcess run(Class<?> main, ProcessBuilder.Redirect input, Path log, String... arguments)
             throws IOException {
-        return run(SMALL, main, input, log, arguments);
+        return run(ClassArchive.CLASS_PATH, ClassArchive.options(), main, input, log, arguments);
     }
 
     private static ServerProcess run(List<String> options, Class<?> main, ProcessBuilder.Redirect input, Path log,
@@ -125,7 +124,8 @@ public final class ServerProcess implements AutoCloseable {
     /** Starts a {@link StormNode} of the version on {@code classPath} and waits until it is ready. */
     static ServerProcess stormNode(String classPath, Path config, Path log, long clockAheadMillis, int proxy)
             throws IOException {
-        return ready(run(classPath, SMALL, StormNode.class, ProcessBuilder.Redirect.PIPE, log, config.toString(),
+        List<String> options = classPath.equals(ClassArchive.CLASS_PATH) ? ClassArchive.options() : ClassArchive.SMALL;
+        return ready(run(classPath, options, StormNode.class, ProcessBuilder.Redirect.PIPE, log, config.toString(),
                 Long.toString(clockAheadMillis), Integer.toString(proxy)));
     }
 

@@ -152,7 +152,7 @@ final class StormCluster implements AutoCloseable {
     }
 
     void start(int node) throws IOException {
-        String classPath = runsBefore[node] ? before.classPath() : System.getProperty("java.class.path");
+        String classPath = runsBefore[node] ? before.classPath() : ClassArchive.CLASS_PATH;
         nodes[node] = ServerProcess.stormNode(classPath, config(node), directory.resolve("n" + node + ".log"),
                 aheadMillis[node], links[node].port());
     }

@@ -5,7 +5,6 @@ import static io.nokv.sim.cluster.SimulatedCluster.MILLI;
 import static io.nokv.sim.cluster.SimulatedCluster.SECOND;
 import static io.nokv.sim.store.StoreRulebook.rule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -185,7 +184,8 @@ final class LifeCycleStory {
         long directory = ledger.directories().get(random.nextInt(DIRECTORIES));
         List<Long> voters = Replicas
                 .voters(cluster.regionOf(random.chance(0.3) ? Bytes.EMPTY : MountKeys.of(directory)));
-        long lagging = voters.get(random.nextInt(voters.size()));
+        List<Long> partial = voters.stream().filter(id -> !hasEveryRegion(id)).toList();
+        long lagging = partial.get(random.nextInt(partial.size()));
         List<Long> lost = voters.stream().filter(id -> id != lagging).toList();
         List<Long> survivors = machines().stream().filter(id -> !lost.contains(id)).toList();
         ledger.start();
@@ -266,9 +266,14 @@ final class LifeCycleStory {
 
     private Ledger beginSpread() {
         SpreadMount mount = new SpreadMount(cluster, DIRECTORIES);
-        machines().forEach(id -> assertFalse(cluster.node(id).runtime().regions().layout().isWhole(),
-                "node " + id + " has every region"));
+        // The coordinator balances bytes, not numbers of replicas, so one node may keep a replica of each of these small regions.
+        assertTrue(machines().stream().filter(this::hasEveryRegion).count() <= 1,
+                () -> "the regions are not spread" + stores.state());
         return new Ledger(cluster, mount.directories());
+    }
+
+    private boolean hasEveryRegion(long id) {
+        return cluster.node(id).runtime().regions().layout().isWhole();
     }
 
     /** Recovers a stopped node that has every region, and starts it. */

@@ -101,6 +101,8 @@ class SpecificationsTest {
         List<String> lines = Files.readAllLines(spec().resolve(planted));
         String fault = lines.stream().filter(line -> line.contains("Fault =")).findFirst().orElseThrow().strip();
         String shortForm = Files.readString(spec().resolve(planted.replaceFirst("-.*", SHORT)));
+        // TLC looks for a configuration in the directory of its module.
+        Files.copy(moduleOf(spec().resolve(planted)), moduleOf(scratch.resolve(planted)));
         requireResult(Files.writeString(scratch.resolve(planted), shortForm.replace("Fault = \"none\"", fault)),
                 lines.getFirst());
     }
@@ -128,13 +130,20 @@ class SpecificationsTest {
         findsWhatTheConfigurationSays(configuration);
     }
 
+    private static Path moduleOf(Path configuration) {
+        return configuration
+                .resolveSibling(configuration.getFileName().toString().replaceFirst("(-.*)?\\.cfg$", ".tla"));
+    }
+
     /** What TLC says. It has a process of its own, for it keeps everything in static fields and may end the process. */
     private String check(Path configuration) throws Exception {
         String name = configuration.getFileName().toString();
-        Path module = spec().resolve(name.replaceFirst("(-.*)?\\.cfg$", ".tla"));
+        Path module = moduleOf(configuration);
+        // The optimizing compiler pays off only in the long searches.
+        int compilerLevel = name.endsWith(LARGE) || hasShortForm(name) ? 4 : 1;
         Path tools = Path.of(Class.forName(TLC).getProtectionDomain().getCodeSource().getLocation().toURI());
         Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(), "-Xmx256m",
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+AutoCreateSharedArchive",
+                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=" + compilerLevel, "-XX:+AutoCreateSharedArchive",
                 "-XX:SharedArchiveFile=" + shared.resolve("tlc.jsa"), "-Xlog:cds=off", "-Xlog:aot=off",
                 "-Djava.io.tmpdir=" + scratch, "-cp", tools.toString(),
                 TLC, "-workers", "1", "-metadir", scratch.toString(), "-config",

@@ -1,0 +1,88 @@
+package io.nokv.server.process;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.nokv.server.cli.TrainingRun;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A class data archive of the jars on the test class path, with which a child process starts with much less CPU time. The first test JVM that needs it
+ * creates it in {@code target}, and the others wait.
+ */
+public final class ClassArchive {
+    private static final Path DIRECTORY = Path.of("target", "class-archive").toAbsolutePath();
+    private static final Path ARCHIVE = DIRECTORY.resolve("classes.jsa");
+    private static final List<String> ENTRIES = List
+            .of(System.getProperty("java.class.path").split(File.pathSeparator));
+    private static final List<String> JARS = ENTRIES.stream().filter(entry -> entry.endsWith(".jar")).toList();
+    /** The options of a small JVM, without the archive. */
+    static final List<String> SMALL = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+            "-Xlog:cds=off", "-Xlog:aot=off", "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow");
+    /** The test class path with the jars first, because an archive is valid only for a class path that begins with its jars. */
+    public static final String CLASS_PATH = Stream.concat(JARS.stream(), ENTRIES.stream()).distinct()
+            .collect(Collectors.joining(File.pathSeparator));
+
+    private static boolean isCurrent;
+
+    private ClassArchive() {}
+
+    /** Returns the options of a small JVM with the archive, for {@link #CLASS_PATH}. */
+    static synchronized List<String> options() {
+        // An IDE has the product's classes in directories, which cannot be archived.
+        if (!TrainingRun.class.getProtectionDomain().getCodeSource().getLocation().getPath().endsWith(".jar")) {
+            return SMALL;
+        }
+        if (!isCurrent) {
+            try {
+                update();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            isCurrent = true;
+        }
+        return Stream.concat(SMALL.stream(), Stream.of("-XX:SharedArchiveFile=" + ARCHIVE)).toList();
+    }
+
+    /** Returns {@link #options} as words of a shell script. */
+    public static String shellOptions() {
+        return options().stream().collect(Collectors.joining("' '", "'", "'"));
+    }
+
+    private static void update() throws IOException {
+        String state = Runtime.version() + JARS.stream().map(jar -> jar + " " + new File(jar).lastModified())
+                .collect(Collectors.joining("\n", "\n", "\n"));
+        Path recorded = Files.createDirectories(DIRECTORY).resolve("jars");
+        try (FileChannel channel = FileChannel.open(DIRECTORY.resolve("lock"), CREATE, WRITE); var _ = channel.lock()) {
+            if (!Files.exists(recorded) || !Files.readString(recorded).equals(state)) {
+                Path created = DIRECTORY.resolve("new.jsa");
+                train(created);
+                Files.move(created, ARCHIVE, StandardCopyOption.ATOMIC_MOVE);
+                Files.writeString(recorded, state);
+            }
+        }
+    }
+
+    private static void train(Path archive) throws IOException {
+        Path log = DIRECTORY.resolve("training.log");
+        List<String> command = Stream
+                .of(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()), SMALL,
+                        List.of("-XX:ArchiveClassesAtExit=" + archive, "-cp", String.join(File.pathSeparator, JARS),
+                                TrainingRun.class.getName()))
+                .flatMap(List::stream).toList();
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        if (process.onExit().join().exitValue() != 0 || !Files.exists(archive)) {
+            throw new IOException("cannot create the class archive:\n" + Files.readString(log));
+        }
+    }
+}
