@@ -33,7 +33,7 @@ class ActiveServersModelTest {
     @Test
     void historiesAreLinearizableWhileAServerIsKilled() throws Exception {
         Replay.run(getClass(), "historiesAreLinearizableWhileAServerIsKilled", entropy -> {
-            for (int run = Integer.getInteger("nokv.runs", Tier.size(1, 20)); run > 0; run--) {
+            for (int run = Integer.getInteger("nokv.runs", Tier.size(1, Tier.soak(5, 20))); run > 0; run--) {
                 run(entropy);
             }
         });

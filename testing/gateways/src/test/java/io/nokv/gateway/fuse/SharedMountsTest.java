@@ -136,7 +136,7 @@ class SharedMountsTest {
 
     private static void countOnBothMounts(String name, Consumer<Descriptor> lock, Consumer<Descriptor> unlock)
             throws Exception {
-        int turns = Integer.getInteger("nokv.steps", Tier.size(40, 10_000));
+        int turns = Integer.getInteger("nokv.steps", Tier.size(40, Tier.soak(2_000, 10_000)));
         Files.writeString(first.resolve(name), "0");
         AtomicInteger made = new AtomicInteger();
         takeTurns(List.of(first.resolve(name), second.resolve(name)), turns, file -> {
@@ -166,7 +166,7 @@ class SharedMountsTest {
 
     @Test
     void programsOnOneMountNeverShareAnExclusiveFlock() throws Exception {
-        int turns = Integer.getInteger("nokv.steps", Tier.size(40, 3_000));
+        int turns = Integer.getInteger("nokv.steps", Tier.size(40, Tier.soak(600, 3_000)));
         Path path = Files.writeString(first.resolve("exclusive"), "0");
         AtomicInteger inside = new AtomicInteger();
         takeTurns(List.of(path, path), turns, file -> {

@@ -45,7 +45,7 @@ final class WorkQueueTest {
     @Tag(Tier.SLOW)
     void eachItemIsClaimedOnceWhileWorkersAndTheKeeperOfTheLocksDie() throws Exception {
         try (TestCluster cluster = TestCluster.withLinks(directory)) {
-            emptyQueues(cluster, cluster.leader(), 64, Integer.getInteger("nokv.items", 100_000));
+            emptyQueues(cluster, cluster.leader(), 64, Integer.getInteger("nokv.items", Tier.soak(20_000, 100_000)));
         }
     }
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag(Tier.SLOW)
 class FollowStormTest {
-    private static final int ROUNDS = Integer.getInteger("nokv.rounds", 8);
+    private static final int ROUNDS = Integer.getInteger("nokv.rounds", Tier.soak(4, 8));
     private static final String SECRET = "the-token-of-the-webhook";
     /** What the journal and the index must agree on. The journal omits the times of directories. */
     private static final String STATE = "type, mode, size, CASE WHEN type <> 'DIRECTORY' THEN mtime_ns END, target,"

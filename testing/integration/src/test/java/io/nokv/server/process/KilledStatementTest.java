@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SLOW)
 class KilledStatementTest {
     private static final long ROWS = Long.getLong("nokv.rows", 200_000);
-    private static final int ROUNDS = Integer.getInteger("nokv.rounds", 5);
+    private static final int ROUNDS = Integer.getInteger("nokv.rounds", Tier.soak(3, 5));
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final int MAX_SHUFFLE_PAUSE_MILLIS = 10_000;
     /** How long after a statement's end a kill can come, as a share of the statement's duration. */

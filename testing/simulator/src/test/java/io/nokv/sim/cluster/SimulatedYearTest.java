@@ -35,17 +35,17 @@ class SimulatedYearTest {
 
     @Test
     void aServerDoesNotGrowWithAge() {
-        simulate("server", 10);
+        simulate("server", Tier.size(20, 365), 10);
     }
 
     @Test
     @Tag(Tier.SLOW)
     void aClusterDoesNotGrowWithAge() {
-        simulate("cluster", 30);
+        simulate("cluster", Tier.size(20, Tier.soak(60, 365)), 30);
     }
 
-    private void simulate(String kind, int settlingDays) {
-        int days = Integer.getInteger("nokv.days", Tier.size(20, 365));
+    private void simulate(String kind, int defaultDays, int settlingDays) {
+        int days = Integer.getInteger("nokv.days", defaultDays);
         World world = AgingDatabase.newWorld("./nokv test --all SimulatedYearTest -Dnokv.days=" + days);
         AgingDatabase database = AgingDatabase.of(kind, world);
         world.run(() -> {

@@ -15,11 +15,11 @@ import java.util.function.ToLongBiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Files that are created and deleted after a snapshot take no space once the retention period is over. With {@code --all} there are 510,000. */
+/** Files that are created and deleted after a snapshot take no space once the retention period is over. A soak run has 510,000 of them. */
 @Tag(Tier.INTEGRATION)
 class SnapshotCostTest {
     private static final int FEW_ROUNDS = 2;
-    private static final int ROUNDS = Tier.size(FEW_ROUNDS, 510_000 / Churn.FILES);
+    private static final int ROUNDS = Tier.size(FEW_ROUNDS, Tier.soak(102_000, 510_000) / Churn.FILES);
 
     private static void requireSmallTables(ToLongBiFunction<Churn.Case, Integer> tableBytes) {
         long without = tableBytes.applyAsLong(Churn.Case.NO_SNAPSHOT, ROUNDS);

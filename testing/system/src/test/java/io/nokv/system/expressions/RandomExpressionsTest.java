@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tier.INTEGRATION)
 final class RandomExpressionsTest {
-    private static final long STATEMENTS = Long.getLong("nokv.statements", Tier.size(600, 50_000));
+    private static final long STATEMENTS = Long.getLong("nokv.statements", Tier.size(600, Tier.soak(15_000, 50_000)));
     private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", System.nanoTime()));
     private static final long FIRST = Long.getLong("nokv.first", 0);
     private static final int THREADS = Integer.getInteger("nokv.threads", 2);
