@@ -51,7 +51,10 @@ final class ContentWorkload implements Workload {
     private static final int CLIENTS = 3;
     private static final int DIRECTORIES = 3;
     private static final int MAX_SNAPSHOTS = 3;
-    private static final int MAX_DRAIN_SECONDS = 40;
+    /** In the time of versions, by which everything expires. Each election may put it further ahead of the clocks, and it then stands still. */
+    private static final long MAX_DRAIN_MILLIS = 40_000;
+    private static final int MAX_READS = 20;
+    private static final String NO_CONTENT = "no content";
     /** The rejections of calls that race with others. */
     private static final Set<Reason> RACES = EnumSet.of(Reason.NOT_FOUND, Reason.ALREADY_EXISTS, Reason.BLOB_NOT_FOUND,
             Reason.CONTENT_CHANGED, Reason.SESSION_NOT_FOUND, Reason.SNAPSHOT_NOT_FOUND, Reason.VERSION_TOO_OLD);
@@ -311,7 +314,7 @@ final class ContentWorkload implements Workload {
                 hash = 31 * hash + (extent.blob().high() ^ (((extent.offset() + i) << 20) + extent.blobOffset() + i));
             }
         }
-        return content.size() + " bytes, hash " + hash;
+        return content.size() + " bytes, " + (content.kind() == Content.Kind.NONE ? NO_CONTENT : "hash " + hash);
     }
 
     private void audit(Namespace namespace) {
@@ -359,12 +362,16 @@ final class ContentWorkload implements Workload {
         tally.put("Released during the faults", blobs.deletions());
         cluster.insist("every snapshot is restored", process -> {
             Namespace namespace = process.namespace();
-            files(namespace, ROOT, namespace.readVersion());
+            latestFiles(namespace, ROOT);
             for (long version : snapshots.keySet()) {
                 auditSnapshot(namespace, version);
-                namespace.restoreSubtree(MOUNT, work, version, RestoreResult.Missing.REFUSE, _ -> {});
-                Map<String, String> restored = files(namespace, work, namespace.readVersion());
-                rule(restored.equals(files(namespace, work, version)), "the contents of a restore", restored);
+                Map<String, String> wanted = files(namespace, work, version);
+                // A snapshot that was taken during a large restore can have a recreated file whose content was not copied yet.
+                boolean isPartial = wanted.values().stream().anyMatch(bytes -> bytes.endsWith(NO_CONTENT));
+                namespace.restoreSubtree(MOUNT, work, version,
+                        isPartial ? RestoreResult.Missing.RECREATE : RestoreResult.Missing.REFUSE, _ -> {});
+                Map<String, String> restored = latestFiles(namespace, work);
+                rule(restored.equals(wanted), "the contents of a restore", restored);
             }
         });
         cluster.insist("everything is removed", process -> {
@@ -374,8 +381,9 @@ final class ContentWorkload implements Workload {
             namespace.readDir(MOUNT, ROOT, null, Namespace.MAX_PAGE, 0).items()
                     .forEach(item -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, item.name()), null));
         });
-        for (int seconds = 0; !blobs.stored().isEmpty(); seconds++) {
-            if (seconds == MAX_DRAIN_SECONDS) {
+        long deadline = versionMillis() + MAX_DRAIN_MILLIS;
+        while (!blobs.stored().isEmpty()) {
+            if (versionMillis() > deadline) {
                 cluster.insist("the leak is described",
                         process -> rule(false, "the release of all blobs", blobs.stored().size()
                                 + " are left, and the mount has the rows " + rowCounts(process.runner())));
@@ -386,6 +394,25 @@ final class ContentWorkload implements Workload {
         }
         cluster.insist("the rows are checked", process -> assertConsistent(process.runner()));
         tally.put("Released", blobs.deletions());
+    }
+
+    /** Reads again if the version expires meanwhile: the retention period can be shorter than the reading of a tree. */
+    private Map<String, String> latestFiles(Namespace namespace, long directory) {
+        for (int reads = 1;; reads++) {
+            try {
+                return files(namespace, directory, namespace.readVersion());
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.VERSION_TOO_OLD || reads == MAX_READS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private long versionMillis() {
+        long[] version = new long[1];
+        cluster.insist("a version is read", process -> version[0] = process.namespace().readVersion());
+        return version[0] >>> TxnRunner.LOGICAL_BITS;
     }
 
     /** Purges the entries that a restore has moved to the trash. They would expire only after 24 hours. The rest of the trash must expire by itself. */

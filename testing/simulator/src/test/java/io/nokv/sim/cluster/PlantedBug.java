@@ -15,6 +15,7 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.LogFilter;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.gc.ReadableVersions;
@@ -470,10 +471,13 @@ enum PlantedBug {
     BLOBS_IGNORE_THE_RETENTION {
         @Override
         TxnRunner runner(TxnRunner right) {
-            return Proxies.of(TxnRunner.class,
+            History history = Proxies.of(History.class,
                     (_, method, arguments) -> method.getName().equals("retainedFrom")
                             ? right.readVersion()
-                            : method.invoke(right, arguments));
+                            : method.invoke(right.history(), arguments));
+            return Proxies.of(TxnRunner.class, (_, method, arguments) -> method.getName().equals("history")
+                    ? history
+                    : method.invoke(right, arguments));
         }
     },
     /** Deleting a file with many extents forgets their references, so their blobs leak. */
