@@ -25,6 +25,8 @@ public record MemoryPlan(long heapBytes, long directBytes, long memtableBytes, l
     private static final long FIXED_HEAP = 64 * MIB;
     private static final long MOST_CACHE = 64L << 30;
     private static final int CODE_CACHE_MIB = 64;
+    /** With less direct memory, outgoing messages wait on the heap: a leader holds a copy of a large Raft entry for each follower. */
+    private static final long DIRECT_FOR_MESSAGES = 256 * MIB;
 
     /** Of a process that may take {@code memory} bytes, at least 512 MiB. */
     public static MemoryPlan of(long memory) {
@@ -55,6 +57,7 @@ public record MemoryPlan(long heapBytes, long directBytes, long memtableBytes, l
                 "-XX:MaxDirectMemorySize=" + directBytes / MIB + "m",
                 "-Dio.netty.maxDirectMemory=" + directBytes / 2,
                 "-Dio.grpc.netty.shaded.io.netty.maxDirectMemory=" + directBytes / 2,
+                "-Dio.netty.noPreferDirect=" + (directBytes < DIRECT_FOR_MESSAGES),
                 "-XX:ReservedCodeCacheSize=" + CODE_CACHE_MIB + "m");
     }
 }

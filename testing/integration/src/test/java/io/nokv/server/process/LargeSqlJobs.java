@@ -171,9 +171,13 @@ final class LargeSqlJobs {
     static void largeStatements(LargeJob job) throws Exception {
         int length = job.size(60_000);
         int files = Math.min(job.costlySize(80_000_000) / (length + 600) + 1, 30_000);
-        assertWholeOrAbsent(job, "s", files,
-                job.attempt(() -> execute(job.connect(), insert(job, "s", files, length))));
-        String mine = " WHERE path LIKE '/" + job.directory + "/s/%'";
+        largeStatements(job, "s", files, length);
+    }
+
+    static void largeStatements(LargeJob job, String below, int files, int length) throws Exception {
+        assertWholeOrAbsent(job, below, files,
+                job.attempt(() -> execute(job.connect(), insert(job, below, files, length))));
+        String mine = " WHERE path LIKE '/" + job.directory + "/" + below + "/%'";
         Outcome outcome = job.attempt(() -> execute(job.connect(),
                 "UPDATE files SET xattrs = xattrs || '{\"user.b\": \"1\"}', size = 1" + mine + " RETURNING size"));
         job.insist(() -> {

@@ -87,6 +87,22 @@ class LargeWorkTest {
         check(3);
     }
 
+    /** The leader sends such a Raft entry to both followers at once, and two copies of it exceed the direct memory of a small server. */
+    @Test
+    @Tag(Tier.SLOW)
+    void aClusterReplicatesTheLargestCommits() throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/self/status")), "no /proc");
+        try (LimitedServers servers = new LimitedServers(directory, 3);
+                LargeJob job = new LargeJob(1, servers.all(), "large", 1)) {
+            for (int files : List.of(7_900, 9_500)) {
+                LargeSqlJobs.largeStatements(job, "s" + files, files, 3);
+            }
+            System.out.println(job);
+            CapturedRun.of("fsck", "--addr", servers.all().getFirst().address("grpc")).expect(0);
+            servers.assertCleanEnd();
+        }
+    }
+
     private void check(int nodes) {
         assumeTrue(Files.exists(Path.of("/proc/self/status")), "no /proc");
         TestSeed.check(getClass(), random -> {

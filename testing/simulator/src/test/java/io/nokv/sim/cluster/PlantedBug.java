@@ -28,7 +28,6 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch;
-import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.Applier;
@@ -45,7 +44,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -532,7 +530,7 @@ enum PlantedBug {
     FORMER_LEADERS_ARE_NOT_FENCED {
         @Override
         Applier applier(Applier right) {
-            return new Renumbered(right, true);
+            return new RenumberingApplier(right, true);
         }
 
         @Override
@@ -545,7 +543,7 @@ enum PlantedBug {
     GAPS_ARE_APPLIED {
         @Override
         Applier applier(Applier right) {
-            return new Renumbered(right, false);
+            return new RenumberingApplier(right, false);
         }
 
         @Override
@@ -570,7 +568,7 @@ enum PlantedBug {
         }
     };
 
-    private static final int BATCH = 2;
+    static final int BATCH = 2;
     private static final int BETWEEN_REJECTIONS = 10;
     private static final int BETWEEN_STALLS = 25;
     private static final long STALL_NANOS = 1_000 * SimulatedCluster.MILLI;
@@ -673,32 +671,5 @@ enum PlantedBug {
             Object result = method.invoke(right, arguments);
             return result instanceof Txn txn ? Proxies.of(Txn.class, handler.apply(txn)) : result;
         });
-    }
-
-    /** Gives every batch the next number, and with {@code ofFormerLeaders} also the current leader's token. */
-    private record Renumbered(Applier right, boolean ofFormerLeaders) implements Applier {
-        @Override
-        public Set<Family> families() {
-            return right.families();
-        }
-
-        @Override
-        public byte[] apply(RegionDescriptor region, long term, long index, byte[] command, WriteBatch into,
-                ApplyReader reader) {
-            byte[] stored = reader.get(Family.DEFAULT,
-                    new ByteWriter().raw(region.range().from()).u8(0).u8(0).toBytes());
-            if (command[0] != BATCH || stored == null
-                    || (!ofFormerLeaders && !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES))) {
-                return right.apply(region, term, index, command, into, reader);
-            }
-            ByteReader present = new ByteReader(stored);
-            ByteWriter changed = new ByteWriter(command.length + 9).u8(BATCH).u64(present.u64())
-                    .varint(present.varint() + 1);
-            ByteReader in = new ByteReader(command);
-            in.u8();
-            in.u64();
-            in.varint();
-            return right.apply(region, term, index, changed.raw(in.raw(in.remaining())).toBytes(), into, reader);
-        }
     }
 }

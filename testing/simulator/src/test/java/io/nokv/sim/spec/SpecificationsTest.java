@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLC finds in each configuration of {@code spec/} what its first line says: nothing, or what a planted fault violates. */
 @Tag(Tier.INTEGRATION)
@@ -94,17 +94,18 @@ class SpecificationsTest {
 
     /** A short form would prove little if its constants left no room for a violation. */
     @ParameterizedTest
-    @ValueSource(strings = {"BlobRelease-pins-ignored.cfg", "Growing-not-joint.cfg", "Leadership-early.cfg",
-            "Percolator-read-ignores-locks.cfg", "SafePoint-no-holds.cfg"})
+    @CsvSource({"BlobRelease-pins-ignored.cfg, NeverEarly", "Growing-not-joint.cfg, MajoritiesMeet",
+            "Leadership-early.cfg, ReadsAreFinal", "Percolator-read-ignores-locks.cfg, ReadsAreFinal",
+            "SafePoint-no-holds.cfg, HoldsAreKept"})
     @Tag("slow")
-    void aShortFormIsLargeEnoughForAPlantedFault(String planted) throws Exception {
+    void aShortFormIsLargeEnoughForAPlantedFault(String planted, String violated) throws Exception {
         List<String> lines = Files.readAllLines(spec().resolve(planted));
         String fault = lines.stream().filter(line -> line.contains("Fault =")).findFirst().orElseThrow().strip();
         String shortForm = Files.readString(spec().resolve(planted.replaceFirst("-.*", SHORT)));
         // TLC looks for a configuration in the directory of its module.
         Files.copy(moduleOf(spec().resolve(planted)), moduleOf(scratch.resolve(planted)));
         requireResult(Files.writeString(scratch.resolve(planted), shortForm.replace("Fault = \"none\"", fault)),
-                lines.getFirst());
+                "\\* Violates " + violated);
     }
 
     private void requireResult(Path file, String firstLine) throws Exception {
