@@ -75,7 +75,13 @@ public final class MemoryPool {
 
     /** Returns whether this pool or an ancestor is more than three quarters full. Data that can move to disk should then do so. */
     public boolean isUnderPressure() {
-        return used.get() > limitBytes - limitBytes / 4 || (parent != null && parent.isUnderPressure());
+        return isUnderPressure(0);
+    }
+
+    /** Returns whether this pool or an ancestor would be under pressure with {@code moreBytes}. */
+    public boolean isUnderPressure(long moreBytes) {
+        return used.get() + moreBytes > limitBytes - limitBytes / 4
+                || (parent != null && parent.isUnderPressure(moreBytes));
     }
 
     /** Returns the failure for a request that needs {@code bytes} in total and could not reserve them. */

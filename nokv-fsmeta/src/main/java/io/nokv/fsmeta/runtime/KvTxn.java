@@ -148,8 +148,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
                 || (memory != null && memory.bytes() > MIN_SPILL_BYTES && isUnderPressure());
     }
 
+    /** The own buffer counts twice, so that large ones spill first: an idle transaction keeps its memory, and spilled ones need some too. */
     private boolean isUnderPressure() {
-        return memory != null && memory.pool().isUnderPressure();
+        return memory != null && memory.pool().isUnderPressure(memory.bytes());
     }
 
     @Override
