@@ -31,6 +31,8 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.database.HotDirectory;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,11 +109,13 @@ final class TwinRound {
         inBoth((side, admin) -> {
             admin.registerMount(mount);
             admin.registerMount(own);
+            List.of(mount, own).forEach(name -> admin.journals().set(name, 0, 0));
             twins.get(side).journaled = List.of(mount, own);
-            twins.get(side).journaled.forEach(name -> admin.journals().set(name, 0, 0));
             buildTree(admin);
             grant(admin);
         });
+        // In a step of its own, so that both snapshots have the same version whatever the journals have committed meanwhile.
+        inBoth((_, admin) -> admin.snapshotSubtree(mount, at.get("pub"), "of root"));
         inBoth((side, admin) -> createConsumers(side, admin.journals(), number));
         inBoth((side, _) -> openAsUser(twins.get(side).access.as(user)));
         // The index is built in the background. A conflict with it would use up inode numbers.
@@ -153,8 +157,22 @@ final class TwinRound {
     private void inBoth(Change change) {
         for (int side = 0; side < 2; side++) {
             twins.get(side).tick();
-            change.apply(side, twins.get(side).admin);
+            change.apply(side, settling(twins.get(side)));
         }
+    }
+
+    /** Returns a namespace that waits for the background work after each change. Otherwise the journals' pages, and so their sizes, would differ by chance. */
+    private static LocalNamespace settling(TwinServer twin) {
+        return (LocalNamespace) Proxy.newProxyInstance(LocalNamespace.class.getClassLoader(),
+                new Class<?>[]{LocalNamespace.class}, (_, method, arguments) -> {
+                    try {
+                        return method.invoke(twin.admin, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    } finally {
+                        twin.settle();
+                    }
+                });
     }
 
     private int variant(int side) {
@@ -190,7 +208,6 @@ final class TwinRound {
         make(admin, "pub", "g", FileType.FILE, 0666, UID);
         make(admin, "ro", "private", FileType.FILE, 0600, 0);
         admin.setQuota(mount, at.get("pub"), 1_000, 40);
-        admin.snapshotSubtree(mount, at.get("pub"), "of root");
         for (String name : List.of("a", "b", "c")) {
             create(admin, own, create(admin, own, ROOT, name, NewInode.directory(0777)), "f", NewInode.file(0666));
         }
