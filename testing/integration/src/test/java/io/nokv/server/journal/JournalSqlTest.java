@@ -211,7 +211,7 @@ class JournalSqlTest {
         run(root, load.formatted("b"));
         assertTrue(rowsRead("type = 'FILE'", bulk + 1) > bulk);
         assertAll(Stream
-                .of("user_name = 'dee'", "path LIKE '/rare/%'", "starts_with(path, '/rare/')", "path = '/a/777'",
+                .of("user_name = 'dee'", "path LIKE '/rare/%'", "starts_with(path, '/rare/')",
                         "path LIKE '/rare/%' OR old_path LIKE '/rare/%'", "changed_at = TIMESTAMP '" + time + "'",
                         "changed_at > TIMESTAMPTZ '" + time + "' - interval '0.001 seconds' AND changed_at <= '" + time
                                 + "'")
@@ -220,6 +220,9 @@ class JournalSqlTest {
                     System.out.println(condition + " reads " + read + " of " + bulk + " rows");
                     assertTrue(read <= 600, condition + " reads " + read);
                 }));
+        // A name is found in its directory's index, which has a row for each page of about 256 changes.
+        double forOnePath = rowsRead("path = '/a/" + (bulk / 2 - 1) + "'", 1);
+        assertTrue(forOnePath <= 300 + bulk / 2 / 200, "one path reads " + forOnePath);
         assertEquals(0, rowsRead("changed_at > now() + interval '1 minute'", 0));
     }
 
