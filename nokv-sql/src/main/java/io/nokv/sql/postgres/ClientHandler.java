@@ -68,6 +68,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private volatile Backend backend;
     /** The last query for which a cancel request has arrived, as counted by {@link PostgresSession#completedQueries}. */
     private long cancelledQuery = -1;
+    /** The number of completed queries when a message last left the queue. */
+    private long completedAtLastDrop;
     /** The start or end that nobody has heard of yet; null: none. */
     private SqlFailure refusal;
     /** The timer for the idle timeout that the client has set; null unless the client is idle. */
@@ -346,6 +348,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
 
     private synchronized void drop(Frame frame) {
         queue.poll();
+        PostgresSession known = session;
+        completedAtLastDrop = known == null ? 0 : known.completedQueries();
         queuedBytes -= frame.body().length;
         queueMemory.resize(queueMemory.bytes() - (frame.taken() == 0 ? frame.body().length : 0));
         endpoint.limits().requestBytes().release(frame.taken());
@@ -565,16 +569,19 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         if (known == null) {
             return;
         }
-        long query = known.completedQueries();
+        long query;
         synchronized (this) {
-            if (!serving || cancelledQuery == query) {
+            query = known.completedQueries();
+            // A client can read ReadyForQuery before the message that caused it leaves the queue.
+            int unanswered = queue.size() - (query == completedAtLastDrop ? 0 : 1);
+            if (!serving || unanswered <= 0 || cancelledQuery == query) {
                 return;
             }
             cancelledQuery = query;
         }
         endpoint.scheduler().execute("postgres-cancel", () -> {
             while (known.completedQueries() == query && continuesToCancel()) {
-                known.cancel();
+                known.cancel(query);
                 endpoint.scheduler().pause(CANCEL_RETRY_NANOS);
             }
         });

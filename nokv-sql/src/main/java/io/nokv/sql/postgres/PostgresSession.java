@@ -555,9 +555,12 @@ final class PostgresSession implements AutoCloseable {
         ready();
     }
 
-    /** Cancels the running statement. Returns false if none runs, or if it is still being planned. Callable from any thread. */
-    boolean cancel() {
-        return executions.cancel();
+    /**
+     * Cancels the running statement if it belongs to the given query, as counted by {@link #completedQueries}. Does nothing while the statement
+     * is being planned. Callable from any thread.
+     */
+    void cancel(long query) {
+        executions.cancelIf(() -> completed.get() == query);
     }
 
     /** Makes the running statement and all later ones fail. Callable from any thread. */

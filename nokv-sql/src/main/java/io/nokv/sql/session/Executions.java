@@ -3,6 +3,7 @@ package io.nokv.sql.session;
 import io.nokv.base.port.Clock;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlExecutor;
+import java.util.function.BooleanSupplier;
 
 /** The executions of a session's portals. It numbers them, and tracks the running one for cancellation and for {@code pg_stat_activity}. */
 public final class Executions {
@@ -51,9 +52,11 @@ public final class Executions {
         return running != 0;
     }
 
-    /** Cancels the running statement. Returns false if none runs. Callable from any thread. */
-    public boolean cancel() {
+    /** Cancels the running statement if the condition holds, and never one that starts after the check. Callable from any thread. */
+    public void cancelIf(BooleanSupplier condition) {
         long execution = running;
-        return execution != 0 && executor.cancel(execution);
+        if (execution != 0 && condition.getAsBoolean()) {
+            executor.cancel(execution);
+        }
     }
 }
