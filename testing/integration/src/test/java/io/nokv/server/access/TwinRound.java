@@ -161,7 +161,7 @@ final class TwinRound {
         }
     }
 
-    /** Returns a namespace that waits for the background work after each change. Otherwise the journals' pages, and so their sizes, would differ by chance. */
+    /** Returns a namespace that waits for the background work after each change. Otherwise a conflict with it could use up inode numbers in one server. */
     private static LocalNamespace settling(TwinServer twin) {
         return (LocalNamespace) Proxy.newProxyInstance(LocalNamespace.class.getClassLoader(),
                 new Class<?>[]{LocalNamespace.class}, (_, method, arguments) -> {

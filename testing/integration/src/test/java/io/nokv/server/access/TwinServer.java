@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.exec.journal.JournalReads;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.vfs.MemVfs;
@@ -43,6 +44,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -50,8 +52,7 @@ import java.util.function.Supplier;
  * times and session numbers in both servers, and the same versions but for their counters.
  */
 final class TwinServer implements AutoCloseable, ConsoleHost {
-    private static final Set<String> BACKGROUND = Set.of("trash", "sessions", "indexes", "restore", "quota-counts",
-            "journal");
+    private static final Set<String> BACKGROUND = Set.of("trash", "sessions", "indexes", "restore", "quota-counts");
 
     final Database database;
     final AccessControl access;
@@ -71,6 +72,12 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
     private final Map<String, Random> entropy = new ConcurrentHashMap<>();
     private final ThreadScheduler threads = new ThreadScheduler(1);
     private final Phaser background = new Phaser(1);
+    /**
+     * A round of the journal worker that has not started yet. It waits for the end of the step or for a reader, because a round between two
+     * commits of one step would end a page, and so change the journal's size by chance.
+     */
+    private final AtomicReference<Runnable> heldRound = new AtomicReference<>();
+    private volatile boolean closing;
     private final Console console;
 
     TwinServer() throws IOException {
@@ -91,18 +98,41 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
                 database::statsGroups, () -> clients.metrics(true), () -> null, clients::mayAdminister, console);
     }
 
+    /** Returns the class that called the method which calls this one. */
+    private static String callerOfPort() {
+        return StackWalker.getInstance().walk(frames -> frames.skip(2).findFirst()).orElseThrow().getClassName();
+    }
+
     private long nextRandom() {
-        String caller = StackWalker.getInstance().walk(frames -> frames.skip(1).findFirst()).orElseThrow()
-                .getClassName();
+        String caller = callerOfPort();
         return entropy.computeIfAbsent(caller, _ -> new Random(31 * clock.wallMillis() + caller.hashCode())).nextLong();
     }
 
     /** Waits for the background work of the namespace and returns the latest version. */
     long settle() {
         background.arriveAndAwaitAdvance();
+        startHeldRound();
         journaled.forEach(mount -> admin.journals().read(mount, JournalQuery.ALL.withAfterId(Long.MAX_VALUE), 1));
         background.arriveAndAwaitAdvance();
         return admin.readVersion();
+    }
+
+    private void startHeldRound() {
+        Runnable round = heldRound.getAndSet(null);
+        if (round != null) {
+            startTracked("journal", round);
+        }
+    }
+
+    private void startTracked(String name, Runnable work) {
+        background.register();
+        threads.execute(name, () -> {
+            try {
+                work.run();
+            } finally {
+                background.arriveAndDeregister();
+            }
+        });
     }
 
     /** Begins the next step. A commit in a millisecond of its own gives both servers the same latest version. */
@@ -162,6 +192,8 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
 
     @Override
     public void close() {
+        closing = true;
+        startHeldRound();
         channel.shutdownNow();
         http.close();
         console.close();
@@ -179,18 +211,24 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
 
         @Override
         public void executeLong(String name, Runnable work) {
-            if (!BACKGROUND.contains(name)) {
-                threads.executeLong(name, work);
-                return;
-            }
-            background.register();
-            threads.execute(name, () -> {
-                try {
-                    work.run();
-                } finally {
-                    background.arriveAndDeregister();
+            if (name.equals("journal")) {
+                heldRound.set(work);
+                if (closing) {
+                    startHeldRound();
                 }
-            });
+            } else if (BACKGROUND.contains(name)) {
+                startTracked(name, work);
+            } else {
+                threads.executeLong(name, work);
+            }
+        }
+
+        @Override
+        public void pause(long nanos) {
+            if (callerOfPort().startsWith(JournalReads.class.getPackageName())) {
+                startHeldRound();
+            }
+            threads.pause(nanos);
         }
 
         @Override
