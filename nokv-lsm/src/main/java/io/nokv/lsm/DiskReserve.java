@@ -43,8 +43,10 @@ public final class DiskReserve {
     private final AtomicLong bytesSinceCheck = new AtomicLong();
     /** The largest size that the file has had, but at most the size that it should have. Guarded by {@link #checking}. */
     private long securedBytes;
+    private volatile long heldAtCheck;
     private volatile @Nullable Store store;
     private volatile DiskSpace space = DiskSpace.AMPLE;
+    private volatile Runnable listener = () -> {};
     private volatile Scheduler.@Nullable Timer timer;
 
     DiskReserve(Vfs vfs, String directory, EngineOptions options, Scheduler scheduler) {
@@ -59,6 +61,11 @@ public final class DiskReserve {
     /** Returns the state of the disk as of the last check. Does not block. */
     public DiskSpace space() {
         return space;
+    }
+
+    /** Sets the one listener that runs after each change of {@link #space}. It must not block, because it may run on the thread of a writer. */
+    public void setListener(Runnable next) {
+        listener = next;
     }
 
     /** Returns the free space of the disk plus the space that the reserve holds. */
@@ -89,9 +96,9 @@ public final class DiskReserve {
         }
     }
 
-    /** Counts the bytes of a write, so that fast writers cannot use up the reserve between two periodic checks. */
+    /** Checks the disk after a step of writes, and as soon as the reserve is used, so that fast writers cannot use it up between two periodic checks. */
     void writing(long bytes) {
-        if (bytesSinceCheck.addAndGet(bytes) > STEP_BYTES) {
+        if (bytesSinceCheck.addAndGet(bytes) > STEP_BYTES || files.heldBytes() < heldAtCheck) {
             bytesSinceCheck.set(0);
             check(false);
         }
@@ -112,7 +119,8 @@ public final class DiskReserve {
             if (resizes && !isEnded) {
                 resize(files.freeBytes() > PLENTY * maxBytes ? Math.min(wanted, IDLE_FILE_BYTES) : wanted, wanted);
             }
-            securedBytes = Math.min(wanted, Math.max(securedBytes, files.heldBytes()));
+            heldAtCheck = files.heldBytes();
+            securedBytes = Math.min(wanted, Math.max(securedBytes, heldAtCheck));
             space = isEnded
                     ? DiskSpace.CRITICAL
                     : classify(files.freeBytes(), wanted, owner.isJobBlocked.getAsBoolean());
@@ -124,6 +132,7 @@ public final class DiskReserve {
         }
         if (space != before) {
             owner.onChange.run();
+            listener.run();
         }
     }
 

@@ -46,7 +46,9 @@ final class ReserveFileVfs extends ForwardingVfs implements AutoCloseable {
     public long freeBytes() {
         resizing.acquire();
         try {
-            return (exhausted ? 0 : Math.min(below.freeBytes(), Long.MAX_VALUE / 2)) + heldBytes;
+            long free = Math.min(below.freeBytes(), Long.MAX_VALUE / 2);
+            // Less than two steps is the unused part of what was released. More than that cannot be used, or the file would have grown.
+            return (exhausted && free >= 2 * STEP_BYTES ? 0 : free) + heldBytes;
         } finally {
             resizing.release();
         }

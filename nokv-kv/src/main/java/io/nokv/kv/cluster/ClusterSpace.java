@@ -1,5 +1,6 @@
 package io.nokv.kv.cluster;
 
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.control.heartbeat.ControlCalls;
 import io.nokv.control.route.Route;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * accepts a transaction while a majority of its voters have space for it. Thread-safe.
  */
 final class ClusterSpace {
-    static final long CHECK_NANOS = 100_000_000L;
-    private static final int CHECKS_PER_ANNOUNCEMENT = 10;
+    static final long ANNOUNCE_NANOS = 1_000_000_000L;
     private static final long CALL_NANOS = 2_000_000_000L;
     private static final long EXPIRY_NANOS = 10_000_000_000L;
 
@@ -48,9 +48,9 @@ final class ClusterSpace {
     /** The announcements of other nodes whose disks are full. */
     private final Map<Long, Received> full = new ConcurrentSkipListMap<>();
     private final Set<Long> silent = new ConcurrentSkipListSet<>();
-    /** These two belong to the task that calls {@link #announce}. */
+    private final FairMutex announcing;
+    /** Guarded by {@link #announcing}. */
     private DiskSpace announced = DiskSpace.AMPLE;
-    private int checks;
 
     ClusterSpace(@Nullable DiskReserve reserve, Rpc rpc, RouteCache routes, KvNode.Host host, Ports ports) {
         this.reserve = reserve;
@@ -58,6 +58,7 @@ final class ClusterSpace {
         this.routes = routes;
         this.host = host;
         this.ports = ports;
+        this.announcing = new FairMutex(ports.scheduler());
         rpc.serve(ANNOUNCE, this::receive);
     }
 
@@ -74,17 +75,35 @@ final class ClusterSpace {
         return reserve != null;
     }
 
+    /** Runs {@code work} on a thread of its own after each change of this node's disk. */
+    void onChange(Runnable work) {
+        if (reserve != null) {
+            reserve.setListener(() -> ports.scheduler().execute("disk-space", work));
+        }
+    }
+
     DiskSpace own() {
         return reserve == null ? DiskSpace.AMPLE : reserve.space();
     }
 
-    /** Announces a change of this node's disk at once, and a full disk repeatedly. One task calls this every {@link #CHECK_NANOS}. */
+    /**
+     * Announces the state of this node's disk if it is full or has changed. It is called every {@link #ANNOUNCE_NANOS}, and at once after a change,
+     * because other nodes write into the reserve until they know.
+     */
     void announce() {
-        DiskSpace space = own();
-        if (space == announced && (space == DiskSpace.AMPLE || ++checks % CHECKS_PER_ANNOUNCEMENT != 0)) {
-            return;
+        announcing.acquire();
+        try {
+            DiskSpace space = own();
+            if (space != DiskSpace.AMPLE || announced != DiskSpace.AMPLE) {
+                announced = space;
+                send(space);
+            }
+        } finally {
+            announcing.release();
         }
-        announced = space;
+    }
+
+    private void send(DiskSpace space) {
         List<Long> members = host.members().stream().filter(id -> id != host.id()).toList();
         Announcement announcement = new Announcement(host.id(), space, List.copyOf(silent));
         for (long member : members) {

@@ -204,7 +204,12 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             scanGarbage();
         });
         if (space.hasReserve()) {
-            repeat("disk-space", 0, ClusterSpace.CHECK_NANOS, space::announce);
+            space.onChange(() -> {
+                if (!closed) {
+                    attempt("disk-space", space::announce);
+                }
+            });
+            repeat("disk-space", 0, ClusterSpace.ANNOUNCE_NANOS, space::announce);
             spaceRecovery.start();
         }
     }

@@ -187,6 +187,7 @@ final class LogTail {
         sync();
         completedSequence = lastSequence;
         completedPosition = lastPosition;
+        writer.releaseUnusedSpace();
         writer.close();
         retention.completed(writer.number(), writer.end(), clock.monotonicNanos());
         if (!isMade()) {

@@ -1,6 +1,8 @@
 package io.nokv.lsm.wal;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.vfs.VfsFile;
@@ -11,6 +13,7 @@ import java.nio.ByteBuffer;
 final class SegmentWriter implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long ALLOCATION_BYTES = 1 << 20;
+    private static final long MIN_RELEASED_BYTES = 256 << 10;
     /** A part of the segment this large is sent to the medium ahead of the sync that somebody waits for. */
     private static final int AHEAD_PARTS = 8;
 
@@ -139,6 +142,23 @@ final class SegmentWriter implements AutoCloseable {
         ahead = null;
         if (begun != null) {
             begun.await();
+        }
+    }
+
+    /**
+     * Frees the preallocated space of a complete and synced segment that is almost empty. A consumer can keep many such segments, and the limits of
+     * the log count only their records.
+     */
+    void releaseUnusedSpace() {
+        if (end < ALLOCATION_BYTES && allocated - end >= Math.max(end, MIN_RELEASED_BYTES)) {
+            try {
+                file.truncate(end);
+            } catch (NokvException e) {
+                // A file system that copies on write needs space to truncate a file.
+                if (e.code() != FailureCode.NO_SPACE) {
+                    throw e;
+                }
+            }
         }
     }
 

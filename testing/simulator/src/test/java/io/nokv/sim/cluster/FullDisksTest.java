@@ -254,6 +254,26 @@ class FullDisksTest {
     }
 
     @Test
+    void neitherAFastWriterNorCompactionUsesUpTheSpaceForDeletions() {
+        simulate(run -> {
+            for (MemVfs disk : run.disks.subList(0, 2)) {
+                try (VfsFile file = disk.open(FOREIGN_FILE, Vfs.Mode.CREATE_NEW)) {
+                    file.allocate(disk.freeBytes());
+                }
+            }
+            Reason failure;
+            do {
+                failure = run.write(run.data);
+            } while (failure == null);
+            assertEquals(Reason.NO_SPACE, failure);
+            // Each round of compactions flushes, and so ends a segment of the log that the Raft logs keep.
+            run.cluster.pause(120 * SECOND);
+            assertEquals(List.of(DiskSpace.LOW, DiskSpace.LOW), List.of(run.space(1), run.space(2)),
+                    "after " + run.writes + " writes");
+        });
+    }
+
+    @Test
     void aFullNodeIsNotUsedUpInPlaceOfOneThatIsDown() {
         simulate(run -> {
             run.cluster.stores().machine(1).crash();
