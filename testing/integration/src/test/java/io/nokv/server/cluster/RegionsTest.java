@@ -449,6 +449,8 @@ class RegionsTest {
         String url = "jdbc:nokv://" + last.jdbcAddress() + "/b?statementTimeoutMillis=500&maxStalenessMillis=";
         try (NamespaceClient there = NamespaceClient.connect(NamespaceClientOptions.of(last.grpcAddress(), 1))) {
             Await.until("the spare node to open all regions", () -> last.regions().all().size() >= 3);
+            // An open replica may still lack its rows, and the leaders would answer in its place.
+            last.regions().kv().store().catchUp(Duration.ofSeconds(60).toNanos());
             assertEquals(List.of("before"), names(there, "b"));
             try (Connection strict = DriverManager.getConnection(url + 1)) {
                 List.of(1, 2, 3).forEach(cluster::stop);

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks the checks: each planted bug must break the expected rule within a bounded number of seeds. {@code -Dnokv.sim.bug=REGEX} selects bugs. */
 @Tag(Tier.INTEGRATION)
 class ClusterPlantedBugsTest {
-    private static final int MAX_SEEDS = Integer.getInteger("nokv.sim.seeds", 500);
+    /** Fewer than one seed in a hundred reveals STATUS_DOES_NOT_WAIT, so a shorter search would fail by chance. */
+    private static final int MAX_SEEDS = Integer.getInteger("nokv.sim.seeds", 1_500);
 
     /** The bugs that almost every seed reveals: in the commit protocol, in reads, in garbage collection, in caches and in replication. */
     @ParameterizedTest
