@@ -28,8 +28,10 @@ class RetryWindowTest {
     /** It stays idle, because no call uses it. */
     private final ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", 0).usePlaintext().build();
     private final AtomicLong minutes = new AtomicLong();
+    /** The time between attempts. As on a real clock, at least the random pause of up to a second passes. */
+    private final AtomicLong pausedSeconds = new AtomicLong();
     private final Retries retries = new Retries(loop, channel, "server", Integer.MAX_VALUE, new ServerFailover(1),
-            () -> TimeUnit.MINUTES.toNanos(minutes.get()));
+            () -> TimeUnit.MINUTES.toNanos(minutes.get()) + TimeUnit.SECONDS.toNanos(pausedSeconds.get()));
 
     @AfterEach
     void close() {
@@ -47,6 +49,7 @@ class RetryWindowTest {
         retries.through(new Transport() {
             @Override
             public void send(Exchange<?, ?> exchange) {
+                pausedSeconds.incrementAndGet();
                 exchange.lost(Status.UNAVAILABLE, minutes.getAndAdd(2) == lostAt);
             }
 
