@@ -126,7 +126,7 @@ final class ClusterWatcher {
                     if (e.reason() != Reason.WATCH_EXPIRED) {
                         throw e;
                     }
-                    requireOld(namespace, open.get(WHOLE).cursor());
+                    requireOld(namespace, open.get(WHOLE).cursor(), e);
                     treeCursor = mine == session ? 0 : treeCursor;
                     open.put(WHOLE, tree(namespace, mine)).close();
                 }
@@ -218,10 +218,12 @@ final class ClusterWatcher {
             // A later session has dropped it.
             return;
         }
+        // While this session is paused, a later one can advance the copy's cursor.
+        long resumedFrom = copy.cursor;
         try {
             Watch watch = open.get(directory);
             if (watch == null) {
-                watch = namespace.watch(Clients.MOUNT, directory, copy.cursor, WINDOW);
+                watch = namespace.watch(Clients.MOUNT, directory, resumedFrom, WINDOW);
                 open.put(directory, watch);
                 resumed++;
             }
@@ -233,9 +235,10 @@ final class ClusterWatcher {
             }
         } catch (NamespaceException e) {
             if (e.reason() == Reason.WATCH_EXPIRED) {
-                requireOld(namespace, copy.cursor);
+                Watch expired = open.get(directory);
+                requireOld(namespace, expired == null ? resumedFrom : expired.cursor(), e);
                 list(namespace, directory, mine);
-                Watch expired = open.remove(directory);
+                open.remove(directory);
                 if (expired != null) {
                     expired.close();
                 }
@@ -247,10 +250,10 @@ final class ClusterWatcher {
         }
     }
 
-    private void requireOld(LocalNamespace namespace, long cursor) {
+    private void requireOld(LocalNamespace namespace, long cursor, NamespaceException expiry) {
         long age = (namespace.readVersion() >>> TxnRunner.LOGICAL_BITS) - (cursor >>> TxnRunner.LOGICAL_BITS);
         broken(age >= cluster.settings().kv().retentionMillis(), "changes are kept for the retention",
-                "those of " + age + " ms are gone");
+                "those of " + age + " ms are gone: " + expiry.getMessage());
     }
 
     /** The way back after a gap: the version of the listing is where to watch from. */
