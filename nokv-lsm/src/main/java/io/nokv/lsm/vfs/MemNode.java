@@ -30,6 +30,8 @@ sealed interface MemNode {
         private static final int PAGE_BYTES = 4096;
         private static final int PAGE_SECTORS = PAGE_BYTES / SECTOR_BYTES;
         private static final int CHUNK_BYTES = 64 << 10;
+        /** Shared by all empty sectors in {@link #medium}. A truncated file that is never synced can have thousands. */
+        private static final byte[] EMPTY_SECTOR = new byte[SECTOR_BYTES];
 
         private final List<byte[]> chunks = new ArrayList<>();
         private long size;
@@ -102,7 +104,7 @@ sealed interface MemNode {
             long start = sector * SECTOR_BYTES;
             int count = (int) Math.max(0, Math.min(SECTOR_BYTES, size - start));
             copy(start, count, ByteBuffer.wrap(bytes));
-            return bytes;
+            return Arrays.equals(bytes, EMPTY_SECTOR) ? EMPTY_SECTOR : bytes;
         }
 
         private void grow(long newSize) {
