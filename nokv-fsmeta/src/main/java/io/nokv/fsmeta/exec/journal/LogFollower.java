@@ -18,6 +18,7 @@ import io.nokv.fsmeta.watch.JournalMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 
 /** Reads the change log from the head of one journal on, and appends the changes of its mount. After any failure it must be discarded. Not thread-safe. */
 final class LogFollower {
@@ -156,16 +157,7 @@ final class LogFollower {
 
     /** Continues where the change log begins. The backup of a cluster and a recovery keep the rows but not that log. */
     private void skipLostCommits(long last) {
-        long lost = position;
-        long kept = last;
-        while (kept - lost > 1) {
-            long middle = lost + (kept - lost) / 2;
-            if (canResumeAt(middle, last)) {
-                kept = middle;
-            } else {
-                lost = middle;
-            }
-        }
+        long kept = firstResumableVersion(last);
         boolean hasGap = writer.head().partial() > 0 || mayHaveChanged(position, kept);
         if (hasGap) {
             LOG.log(System.Logger.Level.WARNING, "the journal of mount " + mount.name()
@@ -179,6 +171,30 @@ final class LogFollower {
         position = kept;
         stored = 0;
         paths = new HistoricalPaths(mount.name());
+    }
+
+    /**
+     * Each opening of a store invalidates a range of cursors, so a search up to {@code last} could end at any later opening, and skip commits that the
+     * log has. The search therefore ends at the opening that has invalidated the position, if there is one.
+     */
+    private long firstResumableVersion(long last) {
+        long opening = bisect(position, last, version -> !canResumeAt(position, version));
+        return bisect(position, canResumeAt(opening, last) ? opening : last, version -> canResumeAt(version, last));
+    }
+
+    /** Returns the first version above {@code after} that satisfies {@code condition}, which is assumed to hold from there up to {@code last}. */
+    private static long bisect(long after, long last, LongPredicate condition) {
+        long low = after;
+        long high = last;
+        while (high - low > 1) {
+            long middle = low + (high - low) / 2;
+            if (condition.test(middle)) {
+                high = middle;
+            } else {
+                low = middle;
+            }
+        }
+        return high;
     }
 
     private boolean mayHaveChanged(long from, long to) {
@@ -197,11 +213,14 @@ final class LogFollower {
             }
             return true;
         }
-        // Every change, also a deletion, writes an entry, an inode or the state of a directory.
+        // Every change, also a deletion, writes an entry, an inode or the state of a directory. The root of the unlinked open files does not count:
+        // the first session creates it, and the journal omits sessions.
+        byte[] orphans = Keys.groupPrefix(mount.mount(), Inodes.group(Inodes.ORPHANS));
         try (View.Rows rows = now.scan(Keys.groupPrefix(mount.mount(), Inodes.ROOT_GROUP),
                 Bytes.prefixEnd(Keys.mountPrefix(mount.mount())), false)) {
             while (rows.next()) {
-                RowKey written = rows.version() > from ? RowKey.parse(rows.key()) : null;
+                boolean counts = rows.version() > from && !Bytes.startsWith(rows.key(), orphans);
+                RowKey written = counts ? RowKey.parse(rows.key()) : null;
                 if (written instanceof RowKey.Dentry || written instanceof RowKey.Inode
                         || written instanceof RowKey.Directory) {
                     return true;

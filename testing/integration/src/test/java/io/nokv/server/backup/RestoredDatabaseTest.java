@@ -141,9 +141,7 @@ class RestoredDatabaseTest {
             assertEquals(FileName.of("second"), nextName(database, first));
             assertEquals(Reason.WATCH_EXPIRED,
                     assertThrows(NamespaceException.class, () -> nextName(database, reserved)).reason());
-            // The journal's own cursor expires too if it had passed the last change, so the journal may begin with a gap.
-            assertTrue(database.namespace().journals().read(MOUNT, JournalQuery.ALL, 1_000).stream()
-                    .anyMatch(entry -> entry.kind() == JournalEntry.Kind.GAP || entry.version() == first));
+            assertFalse(hasJournalGap(database));
         }
     }
 
