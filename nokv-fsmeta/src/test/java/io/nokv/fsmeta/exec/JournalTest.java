@@ -44,6 +44,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The changes that a journal records, and how long it keeps them. */
 class JournalTest {
@@ -260,15 +261,23 @@ class JournalTest {
         }
     }
 
-    /** Nothing tells this store what the journal needs, so it loses its log as the restore of a cluster does. */
-    @Test
-    void aLostChangeLogLeavesAGapAndExpiresTheConsumers() {
+    /**
+     * Nothing tells this store what the journal needs, so it loses its log as the restore of a cluster does.
+     *
+     * @param keepsHead whether the version of the journal's head stays readable, so that only the versions of the rows show the change
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostChangeLogLeavesAGapAndExpiresTheConsumers(boolean keepsHead) {
         try (NamespaceUnderTest fs = journaled(NamespaceUnderTest.spread(TestStore.KV::open, 2))) {
             long start = fs.namespace().journals().createConsumer(MOUNT, "c", ROOT, 0, false).afterVersion();
             fs.node(0).close();
             fs.avoid(0);
             fs.file(ROOT, "lost");
             assertTrue(fs.node(1).changesNeededAfter() <= start);
+            if (keepsHead) {
+                fs.runner.history().keep(fs.node(1).changesNeededAfter(), "a test");
+            }
             TestStore.KV.collect(fs);
             fs.crash(0);
             fs.file(ROOT, "later");
