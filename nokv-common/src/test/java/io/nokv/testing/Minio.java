@@ -22,7 +22,7 @@ public final class Minio implements AutoCloseable {
     private Process process;
 
     private Minio(Path directory, Map<String, String> settings) throws IOException {
-        Path program = program();
+        Path program = SourceTree.resolve(".nokv-build/minio/bin/minio");
         Tools.require("minio", Files.isExecutable(program));
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             endpoint = URI.create("http://127.0.0.1:" + free.getLocalPort());
@@ -51,14 +51,6 @@ public final class Minio implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static Path program() {
-        Path root = Path.of("").toAbsolutePath();
-        while (root.getParent() != null && !Files.isDirectory(root.resolve("build-tools"))) {
-            root = root.getParent();
-        }
-        return root.resolve(".nokv-build/minio/bin/minio");
     }
 
     private Process launch() throws IOException {
