@@ -4,6 +4,7 @@ import static io.nokv.lsm.TestWorld.b;
 
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,8 @@ class EngineMeasurement {
 
     @Test
     void rates() throws Exception {
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")),
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
                 "measure");
         try (ThreadScheduler scheduler = new ThreadScheduler();
                 Engine engine = Engine.open("db", EngineOptions.defaults().withMemtableBytes(32 << 20),

@@ -6,6 +6,7 @@ import io.nokv.lsm.file.Compression;
 import io.nokv.lsm.point.PrefixRule;
 import io.nokv.lsm.table.PruningTotals;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.SourceTree;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,7 +49,9 @@ public final class PrefixMeasurement {
     }
 
     private void run(String name, PrefixRule rule) throws Exception {
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")), "lists");
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
+                "lists");
         long dataBytes = (long) directories * rows * (PREFIX_BYTES + 12 + valueBytes);
         EngineOptions options = EngineOptions.defaults().withMemtableBytes(8 << 20)
                 .withBlockCacheBytes(dataBytes / 10).withPrefix(FAMILY, rule);

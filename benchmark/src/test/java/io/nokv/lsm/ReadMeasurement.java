@@ -3,7 +3,7 @@ package io.nokv.lsm;
 import com.sun.management.ThreadMXBean;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.vfs.RealVfs;
-
+import io.nokv.testing.SourceTree;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,7 +47,9 @@ public final class ReadMeasurement {
     }
 
     public static void main(String[] args) throws Exception {
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")), "reads");
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
+                "reads");
         EngineOptions options = EngineOptions.defaults().withBlockCacheBytes(3L << 30);
         try (ThreadScheduler scheduler = new ThreadScheduler();
                 Engine engine = Engine.open("db", options, TestWorld.ports(new RealVfs(directory), scheduler))) {

@@ -3,6 +3,7 @@ package io.nokv.lsm;
 import com.sun.management.ThreadMXBean;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.SourceTree;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,9 @@ public final class RowCacheMeasurement {
     }
 
     private void run() throws Exception {
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")), "rows");
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
+                "rows");
         long budget = (long) records * (valueBytes + keys[0].length) / 10;
         try (ThreadScheduler scheduler = new ThreadScheduler()) {
             try (Engine engine = open(directory, scheduler, budget)) {

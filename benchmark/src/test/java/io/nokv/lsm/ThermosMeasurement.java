@@ -8,6 +8,7 @@ import io.nokv.lsm.point.KeyTails;
 import io.nokv.lsm.thermos.Thermos;
 import io.nokv.lsm.thermos.ThermosOptions;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.SourceTree;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +45,9 @@ public final class ThermosMeasurement {
     public static void main(String[] args) throws Exception {
         ThermosMeasurement measurement = new ThermosMeasurement(Integer.parseInt(args[0]));
         measurement.alone();
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")), "heat");
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
+                "heat");
         EngineOptions options = EngineOptions.defaults().withBlockCacheBytes(512L << 20);
         try (ThreadScheduler scheduler = new ThreadScheduler();
                 Engine without = Engine.open("without", options.withThermos(ThermosOptions.off()),

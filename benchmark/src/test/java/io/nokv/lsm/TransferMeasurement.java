@@ -6,6 +6,7 @@ import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.transfer.Checkpoint;
 import io.nokv.lsm.transfer.Export;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -25,7 +26,8 @@ class TransferMeasurement {
 
     @Test
     void rates() throws Exception {
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")),
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
                 "measure");
         try (ThreadScheduler scheduler = new ThreadScheduler();
                 Engine engine = Engine.open("db", EngineOptions.defaults(),

@@ -4,6 +4,7 @@ import static io.nokv.lsm.TestWorld.b;
 
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -32,7 +33,8 @@ class ValueLogMeasurement {
     }
 
     private static void measure(int valueBytes, boolean apart) throws Exception {
-        Path directory = Files.createTempDirectory(Path.of(System.getProperty("nokv.measure.dir", "target")),
+        Path directory = Files.createTempDirectory(
+                Path.of(System.getProperty("nokv.measure.dir", SourceTree.resolve("benchmark/target").toString())),
                 "measure");
         EngineOptions.Values values = EngineOptions.defaults().values().withMinBytes(512)
                 .withFamilies(Set.of(Family.DEFAULT));

@@ -13,6 +13,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -95,7 +96,7 @@ class ExamplesTest {
         make(Namespace.ROOT_INODE, "big", sized(1_000));
         Terminal terminal = new Terminal(new ByteArrayInputStream(new byte[0]), out, out, false, false);
         int code = CommandLineRun.run(terminal, "sql", "jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT, "-f",
-                "src/main/sql/operator-report.sql");
+                SourceTree.resolve("examples/src/main/sql/operator-report.sql").toString());
         String text = printed.toString(StandardCharsets.UTF_8);
         assertEquals(ExitCode.OK, code, text);
         assertTrue(text.contains("hard_linked") || text.contains("HARD_LINKED"), text);

@@ -2,6 +2,7 @@ package io.nokv.hadoop.shaded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tools;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.Map;
 
 /** A Python process that runs one piece of code after another, in one global scope. With PySpark, all pieces share the start of Spark. */
 final class PythonSession implements AutoCloseable {
-    static final Path ROOT = Path.of(System.getProperty("basedir", "")).toAbsolutePath().getParent();
     private static final String MARK = "result-of-code ";
     private static final int LOG_LINES = 40;
     private static final String LOOP = """
@@ -49,7 +49,7 @@ final class PythonSession implements AutoCloseable {
 
     /** Returns a file that {@code build-tools/install-test-clients --all} installs. */
     static Path installed(String name) {
-        Path file = ROOT.resolve(".nokv-build").resolve(name);
+        Path file = SourceTree.resolve(".nokv-build").resolve(name);
         Tools.require(name, Files.exists(file));
         return file;
     }
@@ -65,7 +65,7 @@ final class PythonSession implements AutoCloseable {
     /** Starts a Python that has pandas, s3fs and NoKV's client. */
     static PythonSession withClient(Path directory, Map<String, String> variables) throws IOException {
         Map<String, String> all = new HashMap<>(variables);
-        all.put("PYTHONPATH", ROOT.resolve("clients/python/src").toString());
+        all.put("PYTHONPATH", SourceTree.resolve("clients/python/src").toString());
         return new PythonSession("fsspec", directory, all);
     }
 

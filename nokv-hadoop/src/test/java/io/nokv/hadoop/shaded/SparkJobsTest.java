@@ -8,6 +8,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Minio;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ class SparkJobsTest {
 
     /** Returns the guide's blocks in a language, with the addresses and the jar of this test. */
     private static List<String> guide(String language) throws IOException {
-        String page = Files.readString(PythonSession.ROOT.resolve("docs/guides/spark.md"))
+        String page = Files.readString(SourceTree.resolve("docs/guides/spark.md"))
                 .replace("localhost:8090", server.grpcAddress())
                 .replace("http://localhost:9000", minio.endpoint().toString())
                 .replaceAll("/opt/nokv-hadoop-[\\d.]+-all\\.jar", PythonSession.hadoopJar().toString());

@@ -3,6 +3,7 @@ package io.nokv.raft.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * an empty line; {@code -Dnokv.rewrite=true} records what the code now does: read that difference.
  */
 class ScenarioTest {
-    private static final Path DIRECTORY = Path.of("src/test/resources/raft");
+    private static final Path DIRECTORY = SourceTree.resolve("nokv-raft/src/test/resources/raft");
 
     static List<String> files() throws IOException {
         try (Stream<Path> files = Files.list(DIRECTORY)) {

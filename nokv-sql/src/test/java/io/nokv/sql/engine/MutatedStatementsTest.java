@@ -8,6 +8,7 @@ import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.error.SqlErrors;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class MutatedStatementsTest {
     }
 
     private void readCorpus() throws IOException {
-        try (Stream<Path> scripts = Files.list(Path.of("src/test/resources/sql"))) {
+        try (Stream<Path> scripts = Files.list(SourceTree.resolve("nokv-sql/src/test/resources/sql"))) {
             for (Path script : scripts.sorted().toList()) {
                 List<String> lines = Files.readAllLines(script);
                 for (int i = 0; i + 1 < lines.size(); i++) {

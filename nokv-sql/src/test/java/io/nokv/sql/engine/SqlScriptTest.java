@@ -11,6 +11,7 @@ import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ final class SqlScriptTest {
     @Parameter
     private TestStore store;
 
-    private static final Path SCRIPTS = Path.of("src/test/resources/sql");
+    private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
     /** Versions count the milliseconds of the tests' clock, which stands, in their upper bits; the rest is the store's own. */
     private static final Pattern VERSION = Pattern
             .compile("\\b" + (ManualClock.START_MILLIS << 18) / 100_000_000 + "\\d{8}\\b");

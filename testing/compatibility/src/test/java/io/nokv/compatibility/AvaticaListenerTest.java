@@ -11,6 +11,7 @@ import io.nokv.server.config.AvaticaSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The stock Avatica driver against the listener of the Avatica add-on. */
 class AvaticaListenerTest {
-    private static final Path TLS = Path.of("../integration/src/test/resources/tls").toAbsolutePath();
+    private static final Path TLS = SourceTree.resolve("testing/integration/src/test/resources/tls");
     /** A command of the tutorial with its output. */
     private static final Pattern STEP = Pattern.compile("```sh\n([^`]*)\n```\n\n```text\n([^`]*)```");
     private static final Pattern SQL = Pattern.compile(" -[ec] \"(.*)\"");
@@ -110,7 +111,8 @@ class AvaticaListenerTest {
     /** Runs each statement of the tutorial and compares its output. The other commands are replaced by their SQL. */
     private static void runTutorial(Connection connection) throws Exception {
         int compared = 0;
-        for (Matcher step = STEP.matcher(Files.readString(Path.of("../../docs/getting-started.md"))); step.find();) {
+        for (Matcher step = STEP.matcher(Files.readString(SourceTree.resolve("docs/getting-started.md"))); step
+                .find();) {
             Matcher sql = SQL.matcher(step.group(1));
             if (sql.find()) {
                 List<String> shown = step.group(2).lines().filter(line -> !line.matches("[-+]+|\\(\\d+ rows\\)"))

@@ -15,6 +15,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.tls.ClientTls;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -38,7 +39,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 public final class SecuredServer implements AutoCloseable {
     public static final String MOUNT = "default";
     public static final String PASSWORD = "the password";
-    public static final Path TLS = Path.of("../integration/src/test/resources/tls").toAbsolutePath().normalize();
+    public static final Path TLS = SourceTree.resolve("testing/integration/src/test/resources/tls");
 
     /** An access key with its secret. */
     public record Key(String id, String secret) {}

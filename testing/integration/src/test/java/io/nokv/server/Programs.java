@@ -1,5 +1,6 @@
 package io.nokv.server;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,9 +9,6 @@ import java.util.Map;
 
 /** Runs clients that are not written in Java. {@code build-tools/install-test-tools} installs them; see {@link Tools} for a missing one. */
 public final class Programs {
-    private static final Path ROOT = Path.of(System.getProperty("basedir", "")).toAbsolutePath().getParent()
-            .getParent();
-
     /** @param out with the errors */
     public record Ended(int code, String out) {}
 
@@ -18,13 +16,14 @@ public final class Programs {
 
     /** Returns a file below the directory into which {@code build-tools/install-test-clients} installs. */
     public static Path installed(String file) {
-        return ROOT.resolve(".nokv-build").resolve(file);
+        return SourceTree.resolve(".nokv-build").resolve(file);
     }
 
     /** In the root of the source tree; code 127 when there is no such program. */
     public static Ended run(Map<String, String> environment, String... command) throws InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true);
-        builder.environment().putIfAbsent("NODE_PATH", ROOT.resolve(".nokv-build/node/node_modules").toString());
+        ProcessBuilder builder = new ProcessBuilder(command).directory(SourceTree.ROOT.toFile())
+                .redirectErrorStream(true);
+        builder.environment().putIfAbsent("NODE_PATH", SourceTree.resolve(".nokv-build/node/node_modules").toString());
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         builder.environment().putAll(environment);
         try {

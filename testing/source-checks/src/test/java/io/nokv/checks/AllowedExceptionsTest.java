@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the list of allowed exceptions in step with the comments that mark them in the tests. */
 final class AllowedExceptionsTest {
-    private static final Path LIST = SourceSet.ROOT.resolve("testing/allowed-exceptions.md");
-    private static final Path RELEASED_SQL = SourceSet.ROOT
+    private static final Path LIST = SourceTree.resolve("testing/allowed-exceptions.md");
+    private static final Path RELEASED_SQL = SourceTree
             .resolve("testing/integration/src/test/resources/releases/allowed-differences.txt");
     private static final Pattern ROW = Pattern.compile("\\| `([a-z-]+)` \\| .+ \\| (.+) \\|");
     private static final Pattern MARKER = Pattern.compile("(?m)^\\s*(?://|#) Allowed: (.*)$");

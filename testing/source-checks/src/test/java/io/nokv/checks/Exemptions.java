@@ -1,5 +1,6 @@
 package io.nokv.checks;
 
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +9,7 @@ import java.util.TreeMap;
 
 /** The classes of release 0.2.0, to which static analysis does not apply. */
 final class Exemptions {
-    static final Path FILE = Path.of("exempt-classes.txt");
+    static final Path FILE = SourceTree.resolve("testing/source-checks/exempt-classes.txt");
     static final String RELEASE_COMMIT = "9677779";
 
     private Exemptions() {}

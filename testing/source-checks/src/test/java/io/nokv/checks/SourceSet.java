@@ -1,5 +1,6 @@
 package io.nokv.checks;
 
+import io.nokv.testing.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,11 +11,9 @@ import java.util.stream.Stream;
 
 /** The main or the test sources of one Maven module. */
 record SourceSet(Path module, boolean test) {
-    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-
     /** Returns the source sets of all modules in the tree. */
     static List<SourceSet> all() throws IOException {
-        try (Stream<Path> poms = Files.find(ROOT, 3, (file, _) -> file.endsWith("pom.xml"))) {
+        try (Stream<Path> poms = Files.find(SourceTree.ROOT, 3, (file, _) -> file.endsWith("pom.xml"))) {
             return poms.map(Path::getParent).sorted()
                     .flatMap(module -> Stream.of(new SourceSet(module, false), new SourceSet(module, true)))
                     .filter(set -> Files.isDirectory(set.directory())).toList();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,9 +125,9 @@ class StaticAnalysisTest {
 
     @Test
     void onlyReleasedClassesAreExemptAndEachOnlyOnce() throws IOException, InterruptedException {
-        assumeTrue(Files.exists(SourceSet.ROOT.resolve(".git")), "the source tree is not a Git checkout");
+        assumeTrue(Files.exists(SourceTree.resolve(".git")), "the source tree is not a Git checkout");
         Process git = new ProcessBuilder("git", "ls-tree", "-r", "--name-only", Exemptions.RELEASE_COMMIT)
-                .directory(SourceSet.ROOT.toFile()).redirectErrorStream(true).start();
+                .directory(SourceTree.ROOT.toFile()).redirectErrorStream(true).start();
         Set<String> released = git.inputReader().lines().map(SourceSet::className).collect(Collectors.toSet());
         assumeTrue(git.waitFor() == 0, "the checkout does not contain commit " + Exemptions.RELEASE_COMMIT);
         List<String> added = new ArrayList<>();

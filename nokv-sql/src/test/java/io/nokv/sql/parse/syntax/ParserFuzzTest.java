@@ -7,6 +7,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.engine.SqlUnderTest;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -41,7 +42,7 @@ class ParserFuzzTest {
                 "FETCH FORWARD 5 FROM c", "SET LOCAL TIME ZONE INTERVAL '1' HOUR", "PREPARE p (int, text) AS SELECT $1",
                 "EXECUTE p (1, 'a')", "CREATE USER a PASSWORD 'b' UID 1 GID 2 GROUPS (3)",
                 "GRANT ALL ON MOUNT m TO a", "START TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY"));
-        try (Stream<Path> scripts = Files.list(Path.of("src/test/resources/sql"))) {
+        try (Stream<Path> scripts = Files.list(SourceTree.resolve("nokv-sql/src/test/resources/sql"))) {
             for (Path script : scripts.sorted().toList()) {
                 Files.readAllLines(script).stream().filter(line -> line.matches("[A-Z(].*;")).forEach(statements::add);
             }

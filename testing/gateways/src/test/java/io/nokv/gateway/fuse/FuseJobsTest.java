@@ -3,6 +3,7 @@ package io.nokv.gateway.fuse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ class FuseJobsTest {
         ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(directory.toFile())
                 .redirectErrorStream(true).redirectOutput(out.toFile());
         shell.environment().putAll(Map.of("LC_ALL", "C", "SOURCES",
-                Path.of("../../nokv-gateways/src/main/java/io/nokv/gateway").toRealPath().toString(),
+                SourceTree.resolve("nokv-gateways/src/main/java/io/nokv/gateway").toRealPath().toString(),
                 "GIT_CONFIG_GLOBAL", "/dev/null", "GIT_AUTHOR_DATE", "2026-01-01T00:00:00Z", "GIT_COMMITTER_DATE",
                 "2026-01-01T00:00:00Z", "GIT_AUTHOR_NAME", "a", "GIT_AUTHOR_EMAIL", "a@b.example"));
         shell.environment().putAll(Map.of("GIT_COMMITTER_NAME", "a", "GIT_COMMITTER_EMAIL", "a@b.example"));

@@ -23,6 +23,7 @@ import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Minio;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 @Tag(Tier.SLOW)
 class GatewayCommandsTest {
     private static final String MAIN = "io.nokv.server.cli.Main";
-    private static final String EXAMPLES = "../../examples/src/main/java/io/nokv/examples/";
+    private static final String EXAMPLES = SourceTree.resolve("examples/src/main/java/io/nokv/examples") + "/";
 
     @TempDir
     Path scratch;

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -145,7 +146,7 @@ class S3GatewayTest {
     void theQueryInTheManualFindsAnObjectByItsMetadata() throws Exception {
         bucket("labels");
         send(request("/labels/cat").header("x-amz-meta-label", "cat").PUT(HttpRequest.BodyPublishers.ofString("x")));
-        String query = Files.readAllLines(Path.of("../../docs/reference/s3.md"))
+        String query = Files.readAllLines(SourceTree.resolve("docs/reference/s3.md"))
                 .stream()
                 .filter(line -> line.startsWith("SELECT ")).findFirst().orElseThrow();
         try (Connection sql = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT);

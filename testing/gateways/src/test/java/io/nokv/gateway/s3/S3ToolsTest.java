@@ -6,6 +6,7 @@ import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The AWS CLI and rclone against the gateway. Their environment names the loopback endpoint and made-up credentials, and nothing else. */
 @Tag(Tier.SLOW)
 class S3ToolsTest {
-    private static final Path TOOLS = Path.of("../../.nokv-build/s3").toAbsolutePath().normalize();
+    private static final Path TOOLS = SourceTree.resolve(".nokv-build/s3");
     private static final String KEY = "test-key";
     private static final String SECRET = "test-secret";
 

@@ -15,10 +15,10 @@ import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableFunction;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -223,7 +223,7 @@ class NonInterferenceTest {
         Set<String> paths = new TreeSet<>();
         for (String source : List.of("http/OperatorEndpoint.java", "console/Console.java", "console/DataPages.java")) {
             Pattern.compile("(?:case |(?:path|name)\\.equals\\()\"([a-z/]+)\"")
-                    .matcher(Files.readString(Path.of("../../nokv-server/src/main/java/io/nokv/server", source)))
+                    .matcher(Files.readString(SourceTree.resolve("nokv-server/src/main/java/io/nokv/server/" + source)))
                     .results()
                     .forEach(match -> paths.add(match.group(1)));
         }

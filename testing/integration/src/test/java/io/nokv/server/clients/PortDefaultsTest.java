@@ -12,6 +12,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.PostgresSection;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.sql.type.Dialect;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,8 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PortDefaultsTest {
     private static final String AVERAGE = "SELECT pg_size_pretty(avg(n)) FROM generate_series(1023, 1025) n";
 
-    private static final Path PACKAGED = Path.of(System.getProperty("basedir", ""))
-            .resolve("../../build-tools/package/nokv.json").toAbsolutePath();
+    private static final Path PACKAGED = SourceTree.resolve("build-tools/package/nokv.json");
 
     @TempDir
     private Path directory;

@@ -11,6 +11,7 @@ import io.nokv.server.Programs;
 import io.nokv.server.releases.Release;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Minio;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.BufferedReader;
@@ -38,8 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PythonClientTest {
     /** Debian installs its packages for this interpreter. */
     private static final String PYTHON = System.getProperty("nokv.python", "/usr/bin/python3");
-    private static final Path PACKAGE = Path.of(System.getProperty("basedir", "")).toAbsolutePath()
-            .resolve("../../clients/python").normalize();
+    private static final Path PACKAGE = SourceTree.resolve("clients/python");
     private static final String COMMAND = "CONTROL ";
 
     @TempDir

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tier.SLOW)
 class ConsoleScreenshotsTest {
-    private static final Path ALL = Path.of("target/screenshots");
-    private static final Path MANUAL = Path.of("../../docs/images");
+    private static final Path ALL = SourceTree.resolve("testing/integration/target/screenshots");
+    private static final Path MANUAL = SourceTree.resolve("docs/images");
     private static final long MAX_BYTES = 300_000;
     private static final String RUN = "/checkpoints/llm-7b";
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.server.docs.RatioChart.Row;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ class BenchmarkChartsTest {
 
     private static void check(String name, RatioChart chart) throws IOException {
         assertFalse(chart.rows().isEmpty());
-        Path file = Page.root().resolve("docs/images/chart-" + name + ".svg");
+        Path file = SourceTree.resolve("docs/images/chart-" + name + ".svg");
         if (Boolean.getBoolean("nokv.rewrite")) {
             Files.writeString(file, chart.svg());
         }

@@ -10,6 +10,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.Bounds;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
@@ -174,8 +175,8 @@ class CommandsReferenceTest {
         for (Field code : ExitCode.class.getFields()) {
             expected.add(String.valueOf(code.getInt(null)));
         }
-        String launcher = Files.readString(Page.root().resolve("nokv"))
-                + Files.readString(Page.root().resolve("build-tools/source-tree.bash"));
+        String launcher = Files.readString(SourceTree.resolve("nokv"))
+                + Files.readString(SourceTree.resolve("build-tools/source-tree.bash"));
         for (String added : List.of("4", "5")) {
             assertTrue(launcher.contains("die " + added + " "), "the launcher never ends with " + added);
             expected.add(added);

@@ -8,6 +8,7 @@ import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -107,7 +108,7 @@ final class DatasetGuideTest {
         return code.replace("localhost:8090", server.grpcAddress()).replace("localhost:8765", server.jdbcAddress())
                 .replace("host=localhost port=8432",
                         "host=127.0.0.1 port=" + postgres.substring(postgres.lastIndexOf(':') + 1))
-                .replace("datasets/", Page.root() + "/docs/guides/datasets/")
+                .replace("datasets/", SourceTree.ROOT + "/docs/guides/datasets/")
                 .replace("photos-v1.parquet", directory.resolve("photos-v1.parquet").toString());
     }
 

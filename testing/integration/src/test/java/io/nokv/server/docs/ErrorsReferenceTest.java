@@ -13,6 +13,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.avatica.Failures;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ class ErrorsReferenceTest {
     private static Map<String, String> refusals(String call, String... parts) throws IOException {
         Map<String, String> given = new TreeMap<>();
         Pattern refusal = Pattern.compile("\\b" + call + "\\(\"([0-9A-Z]{5})\",\\s*\"([A-Z_]+)\"");
-        Path front = Page.root().resolve("nokv-sql/src/main/java/io/nokv/sql");
+        Path front = SourceTree.resolve("nokv-sql/src/main/java/io/nokv/sql");
         for (String part : parts) {
             try (Stream<Path> files = Files.walk(front.resolve(part))) {
                 for (Path file : (Iterable<Path>) files.filter(f -> f.toString().endsWith(".java"))::iterator) {

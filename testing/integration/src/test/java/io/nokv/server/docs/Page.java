@@ -1,5 +1,6 @@
 package io.nokv.server.docs;
 
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ record Page(String name, List<String> lines) {
 
     static Page of(String name) {
         try {
-            return new Page(name, Files.readAllLines(root().resolve(name)));
+            return new Page(name, Files.readAllLines(SourceTree.resolve(name)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -33,24 +34,12 @@ record Page(String name, List<String> lines) {
 
     /** Returns the pages of a directory, sorted by name. */
     static List<Page> allIn(String directory) {
-        try (Stream<Path> files = Files.list(root().resolve(directory))) {
+        try (Stream<Path> files = Files.list(SourceTree.resolve(directory))) {
             return files.map(file -> directory + "/" + file.getFileName()).filter(name -> name.endsWith(".md")).sorted()
                     .map(Page::of).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** The directory above the modules, wherever in it the test was started. */
-    static Path root() {
-        Path at = Path.of("").toAbsolutePath();
-        while (!Files.exists(at.resolve("nokv")) || !Files.exists(at.resolve("pom.xml"))) {
-            at = at.getParent();
-            if (at == null) {
-                throw new IllegalStateException("not inside the source tree: " + Path.of("").toAbsolutePath());
-            }
-        }
-        return at;
     }
 
     /** Headings of this level, without the marks and without back quotes. */

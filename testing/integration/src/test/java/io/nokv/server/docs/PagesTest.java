@@ -3,6 +3,7 @@ package io.nokv.server.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class PagesTest {
             while (matcher.find()) {
                 String link = matcher.group(1);
                 if (!link.contains(":") && !leadsSomewhere(page, link)) {
-                    broken.add(Page.root().relativize(page) + ": " + link);
+                    broken.add(SourceTree.ROOT.relativize(page) + ": " + link);
                 }
             }
         }
@@ -72,15 +73,15 @@ class PagesTest {
         for (Path page : pages()) {
             TEST_CLASS.matcher(Files.readString(page)).results().map(MatchResult::group)
                     .filter(name -> !classes.contains(name))
-                    .forEach(name -> missing.add(Page.root().relativize(page) + ": " + name));
+                    .forEach(name -> missing.add(SourceTree.ROOT.relativize(page) + ": " + name));
         }
         assertEquals(List.of(), missing);
     }
 
     @Test
     void theIndexNamesEveryPage() throws IOException {
-        String index = Files.readString(Page.root().resolve("docs/README.md"));
-        Path docs = Page.root().resolve("docs");
+        String index = Files.readString(SourceTree.resolve("docs/README.md"));
+        Path docs = SourceTree.resolve("docs");
         List<String> missing = pages().stream()
                 .filter(p -> p.startsWith(docs) && !p.endsWith("README.md") && !p.getParent().endsWith("decisions"))
                 .map(p -> docs.relativize(p).toString()).filter(name -> !index.contains("](" + name + ")")).toList();
@@ -101,7 +102,7 @@ class PagesTest {
     private static Set<String> classes() throws IOException {
         Set<String> classes = new TreeSet<>();
         for (String module : modules()) {
-            Path sources = Page.root().resolve(module).resolve("src");
+            Path sources = SourceTree.resolve(module).resolve("src");
             try (Stream<Path> files = Files.exists(sources) ? Files.walk(sources) : Stream.empty()) {
                 files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".java"))
                         .forEach(name -> classes.add(name.replace(".java", "")));
@@ -111,14 +112,14 @@ class PagesTest {
     }
 
     private static TreeSet<String> modules() throws IOException {
-        return MODULE.matcher(Files.readString(Page.root().resolve("pom.xml"))).results().map(found -> found.group(1))
+        return MODULE.matcher(Files.readString(SourceTree.resolve("pom.xml"))).results().map(found -> found.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The second line says whether it holds, and what took the place of which part; the index has the title. */
     @Test
     void everyDecisionHasItsStatusAndItsTitleInTheIndex() throws IOException {
-        String index = Files.readString(Page.root().resolve("docs/decisions/README.md"));
+        String index = Files.readString(SourceTree.resolve("docs/decisions/README.md"));
         List<String> wrong = new ArrayList<>();
         for (Path page : pages()) {
             if (page.getParent().endsWith("decisions") && !page.endsWith("README.md")) {
@@ -134,9 +135,9 @@ class PagesTest {
     }
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.walk(Page.root().resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(SourceTree.resolve("docs"))) {
             return Stream.concat(docs.filter(p -> p.toString().endsWith(".md")),
-                    Stream.of(Page.root().resolve("README.md"))).sorted().toList();
+                    Stream.of(SourceTree.resolve("README.md"))).sorted().toList();
         }
     }
 }

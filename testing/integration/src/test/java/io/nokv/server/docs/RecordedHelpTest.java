@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.CommandModel;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class RecordedHelpTest {
     private static final String CURE = "; -Dnokv.rewrite=true records what the commands say";
     private static final boolean REWRITE = Boolean.getBoolean("nokv.rewrite");
 
-    private final Path directory = Page.root().resolve("build-tools/help");
+    private final Path directory = SourceTree.resolve("build-tools/help");
 
     @Test
     void eachTextIsWhatTheCommandSays() throws IOException {

@@ -7,6 +7,7 @@ import io.nokv.server.Programs;
 import io.nokv.server.Programs.Ended;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ class SnippetsTest {
 
     /** What the page has between ```LANGUAGE and ```, of the section on gRPC. */
     private static String snippet(String language) throws IOException {
-        String page = Files.readString(Page.root().resolve("docs/guides/connect.md"));
+        String page = Files.readString(SourceTree.resolve("docs/guides/connect.md"));
         Matcher block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(page.substring(page.indexOf("## gRPC, from any language")));
         assertTrue(block.find(), "no snippet in " + language);

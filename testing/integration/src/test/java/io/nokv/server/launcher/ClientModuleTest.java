@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.nokv.server.Programs;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientModuleTest {
     @Test
     void theClientRunsOnJava17WithoutTheServerModules(@TempDir Path directory) throws Exception {
-        Path module = Path.of("../../nokv-client/target").toAbsolutePath();
+        Path module = SourceTree.resolve("nokv-client/target");
         String libraries = Files.readString(module.resolve("test.classpath")).strip();
         for (String server : List.of("nokv-base", "nokv-lsm", "nokv-raft", "nokv-kv", "nokv-fsmeta")) {
             assertFalse(libraries.contains(server), libraries);
@@ -34,7 +35,8 @@ class ClientModuleTest {
         String classPath = directory + ":" + module.resolve("classes") + ":" + libraries;
         Path java = java17();
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none",
-                "-cp", classPath, "-d", directory.toString(), "src/test/resources/client/Java17Program.java"));
+                "-cp", classPath, "-d", directory.toString(),
+                SourceTree.resolve("testing/integration/src/test/resources/client/Java17Program.java").toString()));
         try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
                 NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
             String port = server.grpcAddress().substring(server.grpcAddress().lastIndexOf(':') + 1);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
@@ -39,9 +40,9 @@ class LauncherTest {
     void aTreeThatIsNotBuilt() throws IOException {
         Tools.require(BASH.toString(), Files.isExecutable(BASH));
         tree = Files.createDirectory(machine.resolve("tree"));
-        Files.copy(source().resolve("nokv"), tree.resolve("nokv"));
+        Files.copy(SourceTree.resolve("nokv"), tree.resolve("nokv"));
         Files.createDirectory(tree.resolve("build-tools"));
-        Files.copy(source().resolve("build-tools/source-tree.bash"), tree.resolve("build-tools/source-tree.bash"));
+        Files.copy(SourceTree.resolve("build-tools/source-tree.bash"), tree.resolve("build-tools/source-tree.bash"));
     }
 
     @Test
@@ -97,7 +98,7 @@ class LauncherTest {
             variables.add(matcher.group(1));
         }
         assertTrue(variables.contains("NOKV_JDK_PLACES"), variables.toString());
-        String commands = Files.readString(source().resolve("docs/reference/commands.md"));
+        String commands = Files.readString(SourceTree.resolve("docs/reference/commands.md"));
         for (String variable : variables) {
             assertTrue(commands.contains("\n| `" + variable + "` |"),
                     "docs/reference/commands.md does not list " + variable);
@@ -291,7 +292,7 @@ class LauncherTest {
         Path installed = machine.resolve("installed");
         Files.createDirectories(installed.resolve("bin"));
         Files.createDirectories(installed.resolve("lib"));
-        Files.copy(source().resolve("nokv"), installed.resolve("bin/nokv"));
+        Files.copy(SourceTree.resolve("nokv"), installed.resolve("bin/nokv"));
         Files.createFile(installed.resolve("lib/all.jar"));
         Files.writeString(installed.resolve("lib/class-path"), "lib/all.jar\n");
         return installed;
@@ -414,16 +415,5 @@ class LauncherTest {
         int code = builder.start().waitFor();
         return new Ended(code, Files.readString(out, StandardCharsets.UTF_8),
                 Files.readString(err, StandardCharsets.UTF_8));
-    }
-
-    private static Path source() {
-        Path at = Path.of("").toAbsolutePath();
-        while (!Files.exists(at.resolve("nokv")) || !Files.exists(at.resolve("pom.xml"))) {
-            at = at.getParent();
-            if (at == null) {
-                throw new IllegalStateException("not inside the source tree: " + Path.of("").toAbsolutePath());
-            }
-        }
-        return at;
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.nokv.server.Programs;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,15 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the inputs of {@code ./nokv package}: licences, library and Java versions, and the container files. */
 @Tag(Tier.INTEGRATION)
 class PackageContentsTest {
-    private static final Path LICENSES = Path.of("../../build-tools/licenses");
-    private static final Path IMAGE = Path.of("../../build-tools/package/image");
+    private static final Path LICENSES = SourceTree.resolve("build-tools/licenses");
+    private static final Path IMAGE = SourceTree.resolve("build-tools/package/image");
     private static final Pattern JAR = Pattern.compile("([^/]+?)-(\\d[^/]*)\\.jar$");
 
     private record Library(String name, String version) {}
 
     private static List<Library> bundledLibraries() throws IOException {
         return Arrays
-                .stream(Files.readString(Path.of("../../nokv-cli/target/dependencies.classpath")).strip().split(":"))
+                .stream(Files.readString(SourceTree.resolve("nokv-cli/target/dependencies.classpath")).strip()
+                        .split(":"))
                 .map(JAR::matcher).filter(Matcher::find).map(jar -> new Library(jar.group(1), jar.group(2)))
                 .filter(library -> !library.name().startsWith("nokv-")).toList();
     }

@@ -23,9 +23,10 @@ import io.nokv.server.cluster.admin.CoordinatorMetrics;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.sql.api.Topology;
 import io.nokv.server.tls.Certificates;
 import io.nokv.server.tls.ServerTls;
+import io.nokv.sql.api.Topology;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -92,14 +93,6 @@ class MonitoringTest {
         }
     }
 
-    private static Path root() {
-        Path at = Path.of("").toAbsolutePath();
-        while (!Files.exists(at.resolve("nokv"))) {
-            at = at.getParent();
-        }
-        return at;
-    }
-
     private static Set<String> named(String text) {
         Set<String> names = new TreeSet<>();
         METRIC.matcher(text).results().map(MatchResult::group).forEach(names::add);
@@ -119,9 +112,10 @@ class MonitoringTest {
     @Test
     void dashboardAndAlertsNameMetricsThatThereAre() throws Exception {
         StringBuilder asked = new StringBuilder();
-        expressions(new ObjectMapper().readTree(root().resolve("examples/monitoring/grafana-dashboard.json").toFile()),
+        expressions(
+                new ObjectMapper().readTree(SourceTree.resolve("examples/monitoring/grafana-dashboard.json").toFile()),
                 asked);
-        asked.append(Files.readString(root().resolve("examples/monitoring/alerts.yaml")));
+        asked.append(Files.readString(SourceTree.resolve("examples/monitoring/alerts.yaml")));
         Set<String> there = new HashSet<>();
         (metrics("") + ProcessMetrics.standbyText()).lines().filter(line -> !line.startsWith("#"))
                 .forEach(line -> there.add(line.split("[{ ]")[0]));
@@ -135,7 +129,7 @@ class MonitoringTest {
     @Test
     void theFormatIsThatOfPrometheus() throws Exception {
         String text = metrics("");
-        String manual = Files.readString(root().resolve("docs/reference/metrics.md"));
+        String manual = Files.readString(SourceTree.resolve("docs/reference/metrics.md"));
         List<String> begun = new ArrayList<>();
         String type = "";
         for (String line : text.split("\n")) {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.nokv.server.cli.TrainingRun;
+import io.nokv.testing.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * creates it in {@code target}, and the others wait.
  */
 public final class ClassArchive {
-    private static final Path DIRECTORY = Path.of("target", "class-archive").toAbsolutePath();
+    private static final Path DIRECTORY = SourceTree.resolve("testing/integration/target/class-archive");
     private static final Path ARCHIVE = DIRECTORY.resolve("classes.jsa");
     private static final List<String> ENTRIES = List
             .of(System.getProperty("java.class.path").split(File.pathSeparator));

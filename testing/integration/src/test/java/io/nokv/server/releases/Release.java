@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.server.Programs;
 import io.nokv.server.process.OtherVersion;
 import io.nokv.testing.Await;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tools;
 import java.io.File;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 
 /** A released commit: its sources in the Git history, its build, and its records. */
 public record Release(String version, String commit) {
-    static final Path RECORDS = Path.of("src/test/resources/releases");
+    static final Path RECORDS = SourceTree.resolve("testing/integration/src/test/resources/releases");
     /** One line for each release, oldest first: the version and the commit. */
     static final Path INDEX = RECORDS.resolve("releases.txt");
 

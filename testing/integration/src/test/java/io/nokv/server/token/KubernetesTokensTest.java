@@ -11,6 +11,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.tls.Certificates;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class KubernetesTokensTest {
     private StandaloneServer startServer(KubernetesApiServer kubernetes) throws Exception {
         Files.copy(kubernetes.authorityFile(), directory.resolve("ca.crt"));
         Files.writeString(directory.resolve("token"), kubernetes.token("nokv", "server", kubernetes.url()));
-        String guide = Files.readString(Path.of("../../docs/guides/tokens.md"));
+        String guide = Files.readString(SourceTree.resolve("docs/guides/tokens.md"));
         int start = guide.indexOf("```json") + "```json".length();
         Path file = Files.writeString(directory.resolve("nokv.json"),
                 guide.substring(start, guide.indexOf("```", start))

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class EveryScriptTest {
-    private static final Path SCRIPTS = Path.of("../../nokv-sql/src/test/resources/sql");
+    private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
     private static final Pattern ONLY = Pattern.compile(System.getProperty("nokv.scripts", ""));
     /** Values that differ between two databases: versions and timestamps. */
     private static final Pattern OWN = Pattern.compile(

@@ -2,6 +2,7 @@ package io.nokv.server.ways;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag(Tier.INTEGRATION)
 class SameScriptTest {
-    static final Path FILE = Path.of("src/test/resources/ways/same.iq");
+    static final Path FILE = SourceTree.resolve("testing/integration/src/test/resources/ways/same.iq");
     private static final long GROUP_SIZE = 1L << 24;
     /** The script makes fewer entries in one directory; other numbers are not inode numbers. */
     private static final int MAX_GROUP_ENTRIES = 4_096;

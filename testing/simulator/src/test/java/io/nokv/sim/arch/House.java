@@ -3,6 +3,7 @@ package io.nokv.sim.arch;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,21 +40,9 @@ final class House {
         return name.equals(packageName) || name.startsWith(packageName + ".");
     }
 
-    /** The directory above the modules. */
-    static Path root() {
-        Path at = Path.of("").toAbsolutePath();
-        while (!Files.exists(at.resolve("nokv-base")) || !Files.exists(at.resolve("pom.xml"))) {
-            at = at.getParent();
-            if (at == null) {
-                throw new IllegalStateException("not inside the source tree: " + Path.of("").toAbsolutePath());
-            }
-        }
-        return at;
-    }
-
     /** Every Java file below {@code src/<kind>/java} of every module, sorted. */
     static List<Path> sources(String kind) {
-        try (Stream<Path> modules = Files.walk(root(), 2)) {
+        try (Stream<Path> modules = Files.walk(SourceTree.ROOT, 2)) {
             return modules.map(module -> module.resolve("src/" + kind + "/java")).filter(Files::isDirectory).sorted()
                     .flatMap(House::javaFiles).toList();
         } catch (IOException e) {

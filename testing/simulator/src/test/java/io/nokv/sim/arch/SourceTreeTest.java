@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.testing.Delays;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class SourceTreeTest {
     }
 
     private static String shown(Path file) {
-        return House.root().relativize(file).toString();
+        return SourceTree.ROOT.relativize(file).toString();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -26,8 +27,7 @@ record SimulatedTree(List<Change> creates) {
 
     /** Compiles the generator from its sources, because a dependency on its module would make every simulation wait for the build of all others. */
     static SimulatedTree generate(long entries, Path scratch) throws IOException, ReflectiveOperationException {
-        Path sources = Path.of(System.getProperty("basedir", "")).toAbsolutePath()
-                .resolve("../../benchmark/src/main/java");
+        Path sources = SourceTree.resolve("benchmark/src/main/java");
         assertEquals(0,
                 ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-d", scratch.toString(),
                         "-sourcepath", sources.toString(),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** TLC finds in each configuration of {@code spec/} what its first line says: nothing, or what a planted fault violates. */
 @Tag(Tier.INTEGRATION)
 class SpecificationsTest {
+    private static final Path SPEC = SourceTree.resolve("spec");
     private static final Pattern EXPECTED = Pattern.compile("\\\\\\* (?:Passes|Violates (\\w+))\\b.*");
     private static final Pattern FOUND = Pattern.compile("(?:Invariant|Action property) (\\w+) is violated");
     private static final String TLC = "tlc2.TLC";
@@ -35,23 +37,15 @@ class SpecificationsTest {
     @TempDir
     private Path scratch;
 
-    private static Path spec() {
-        Path at = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(at.resolve("spec"))) {
-            at = at.getParent();
-        }
-        return at.resolve("spec");
-    }
-
     private static List<String> configurations(boolean large) throws IOException {
-        try (Stream<Path> files = Files.list(spec())) {
+        try (Stream<Path> files = Files.list(SPEC)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".cfg") && name.endsWith(LARGE) == large).sorted().toList();
         }
     }
 
     private static boolean hasShortForm(String configuration) {
-        return Files.exists(spec().resolve(configuration.replace(".cfg", SHORT)));
+        return Files.exists(SPEC.resolve(configuration.replace(".cfg", SHORT)));
     }
 
     /** Returns the smallest configuration of each model that passes. */
@@ -76,7 +70,7 @@ class SpecificationsTest {
     @ParameterizedTest
     @MethodSource("shortest")
     void findsWhatTheConfigurationSays(String configuration) throws Exception {
-        Path file = spec().resolve(configuration);
+        Path file = SPEC.resolve(configuration);
         requireResult(file, Files.readAllLines(file).getFirst());
     }
 
@@ -99,11 +93,11 @@ class SpecificationsTest {
             "SafePoint-no-holds.cfg, HoldsAreKept"})
     @Tag("slow")
     void aShortFormIsLargeEnoughForAPlantedFault(String planted, String violated) throws Exception {
-        List<String> lines = Files.readAllLines(spec().resolve(planted));
+        List<String> lines = Files.readAllLines(SPEC.resolve(planted));
         String fault = lines.stream().filter(line -> line.contains("Fault =")).findFirst().orElseThrow().strip();
-        String shortForm = Files.readString(spec().resolve(planted.replaceFirst("-.*", SHORT)));
+        String shortForm = Files.readString(SPEC.resolve(planted.replaceFirst("-.*", SHORT)));
         // TLC looks for a configuration in the directory of its module.
-        Files.copy(moduleOf(spec().resolve(planted)), moduleOf(scratch.resolve(planted)));
+        Files.copy(moduleOf(SPEC.resolve(planted)), moduleOf(scratch.resolve(planted)));
         requireResult(Files.writeString(scratch.resolve(planted), shortForm.replace("Fault = \"none\"", fault)),
                 "\\* Violates " + violated);
     }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.sql.engine.NokvSqlEngine;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -67,8 +67,9 @@ final class AgainstPostgresTest {
         // PostgreSQL's TIMESTAMP has no zone, so that the two agree where clocks show UTC.
         TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        server = PostgresServer.start(Path.of("target", "postgres-answers"), Map.of("fsync", "off", "shared_buffers",
-                "16MB", "max_connections", "40", "jit", "off", "timezone", "UTC"));
+        server = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-answers"),
+                Map.of("fsync", "off", "shared_buffers",
+                        "16MB", "max_connections", "40", "jit", "off", "timezone", "UTC"));
         warmUp();
     }
 

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -58,7 +58,8 @@ final class PrecedenceTest {
     @Test
     void operatorsAreGroupedAsInPostgres() throws SQLException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
-        try (PostgresServer server = PostgresServer.start(Path.of("target", "postgres-precedence"),
+        try (PostgresServer server = PostgresServer.start(
+                SourceTree.resolve("testing/system/target/postgres-precedence"),
                 Map.of("fsync", "off", "shared_buffers", "16MB"));
                 Connection postgres = server.connect(Map.of());
                 PreparedStatement tree = postgres.prepareStatement("SELECT tree(?)")) {

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -45,7 +45,7 @@ final class SqlLogicTest {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
-        server = PostgresServer.start(Path.of("target", "postgres-logic"),
+        server = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-logic"),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off"));
     }
 

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
@@ -63,9 +64,10 @@ final class ConversationsTest {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
         nokv = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
-        postgres = PostgresServer.start(Path.of("target", "postgres-conversations"), Map.of("fsync", "off",
-                "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "nokv",
-                "statement_timeout", "1h"));
+        postgres = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-conversations"),
+                Map.of("fsync", "off",
+                        "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "nokv",
+                        "statement_timeout", "1h"));
         try (Peer setup = postgres(List.of())) {
             assertEquals(List.of("C CREATE SCHEMA", "C CREATE TABLE", "C ALTER DATABASE", "C ALTER DATABASE", "Z I"),
                     setup.query("""

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
@@ -73,7 +74,8 @@ final class EverydayStatementsTest {
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
         server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
-        reference = PostgresServer.start(Path.of("target", "postgres-everyday-" + ProcessHandle.current().pid()),
+        reference = PostgresServer.start(
+                SourceTree.resolve("testing/system/target/postgres-everyday-" + ProcessHandle.current().pid()),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));
         try (WireClient first = new WireClient(reference.port(), Map.of("user", "postgres"))) {
             first.run("CREATE DATABASE everyday TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'", false);

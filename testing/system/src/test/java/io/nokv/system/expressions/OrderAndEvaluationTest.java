@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
@@ -54,7 +55,8 @@ final class OrderAndEvaluationTest {
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
         server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
-        reference = PostgresServer.start(Path.of("target", "postgres-order-" + ProcessHandle.current().pid()),
+        reference = PostgresServer.start(
+                SourceTree.resolve("testing/system/target/postgres-order-" + ProcessHandle.current().pid()),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));
         try (WireClient first = new WireClient(reference.port(), Map.of("user", "postgres"))) {
             first.run("CREATE DATABASE ordered TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'", false);

@@ -9,6 +9,7 @@ import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.sql.function.Aggregates;
 import io.nokv.sql.function.Builtins;
 import io.nokv.sql.type.Dialect;
+import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -94,7 +94,8 @@ final class RandomExpressionsTest {
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
         try (StandaloneServer nokv = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
                 PostgresServer postgres = PostgresServer.start(
-                        Path.of("target", "postgres-expressions-" + ProcessHandle.current().pid()),
+                        SourceTree
+                                .resolve("testing/system/target/postgres-expressions-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()),
