@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 record GuardedJournals(LocalNamespace all, Rights rights) implements Journals {
     private <T extends @Nullable Object> T read(Function<GuardedJournalView, T> action) {
         rights.requireUser();
-        try (NamespaceView view = GuardedNamespace.latest(all)) {
+        try (NamespaceView view = CallGuard.latest(all)) {
             return action.apply(new GuardedView<>(view, rights).journals());
         }
     }
 
     private void check(Consumer<NamespaceView> check) {
         if (!rights.isUnrestricted()) {
-            try (NamespaceView view = GuardedNamespace.latest(all)) {
+            try (NamespaceView view = CallGuard.latest(all)) {
                 check.accept(view);
             }
         }

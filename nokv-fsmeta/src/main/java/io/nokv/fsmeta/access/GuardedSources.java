@@ -28,7 +28,7 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
     @Override
     public Source change(String mount, long directory, SourceChange change) {
         Set<Long> directories = rights.requireRead(mount);
-        try (NamespaceView view = GuardedNamespace.latest(all)) {
+        try (NamespaceView view = CallGuard.latest(all)) {
             if (directories != null && !new SubtreeView(view, mount, directories, rights).has(directory)) {
                 throw new NamespaceException(Reason.NOT_FOUND,
                         "directory " + directory + " does not exist in mount " + mount);

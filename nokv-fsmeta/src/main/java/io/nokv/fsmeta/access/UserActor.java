@@ -39,14 +39,14 @@ record UserActor(LocalNamespace all, Rights rights) implements Actor {
         LongUnaryOperator resolve = inode -> (inode < 0 && -1 - inode < covering.size())
                 ? covering.get((int) (-1 - inode))
                 : inode;
-        try (NamespaceView view = GuardedNamespace.latest(all)) {
+        try (NamespaceView view = CallGuard.latest(all)) {
             for (Operation step : steps) {
                 checks.require(view, step, resolve);
                 covering.add(resolve.applyAsLong(StepRights.inodesOf(step).getLast()));
             }
         }
         List<MutationResult> results = new ArrayList<>(forward.get());
-        try (NamespaceView view = GuardedNamespace.latest(all)) {
+        try (NamespaceView view = CallGuard.latest(all)) {
             StepRights after = new StepRights(rights);
             for (int i = 0; i < results.size(); i++) {
                 results.set(i, after.shown(view, steps.get(i), results.get(i)));

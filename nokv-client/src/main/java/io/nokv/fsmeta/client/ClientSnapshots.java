@@ -1,0 +1,105 @@
+package io.nokv.fsmeta.client;
+
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireDifferences;
+import io.nokv.fsmeta.grpc.wire.WireValues;
+import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
+import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.RestoreSubtreeResponse;
+import io.nokv.proto.fsmeta.v1.RetireSnapshotSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.SetSnapshotScheduleRequest;
+import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
+import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** The calls that keep, compare and restore versions of a tree of a {@link NamespaceClient}. */
+public sealed interface ClientSnapshots extends Namespace permits NamespaceClient {
+    private ClientConnection connection() {
+        return ((NamespaceClient) this).connection;
+    }
+
+    @Override
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+        return snapshotSubtree(mount, rootInode, label, 0);
+    }
+
+    @Override
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        return WireValues.snapshot(connection().call(Rpc.SNAPSHOT_SUBTREE,
+                SnapshotSubtreeRequest.newBuilder().setMount(mount).setRootInode(rootInode).setLabel(label)
+                        .setTtlMs(ttlMillis).build()));
+    }
+
+    @Override
+    default SnapshotInfo ensureSnapshot(String mount, long rootInode, String label, long ttlMillis) {
+        return WireValues
+                .snapshot(connection().call(Rpc.SNAPSHOT_SUBTREE, SnapshotSubtreeRequest.newBuilder().setMount(mount)
+                        .setRootInode(rootInode).setLabel(label).setTtlMs(ttlMillis).setKeepExisting(true).build()));
+    }
+
+    @Override
+    default SnapshotSchedule scheduleSnapshots(String mount, long rootInode, int hourly, int daily, int weekly) {
+        return WireValues.schedule(connection().call(Rpc.SET_SNAPSHOT_SCHEDULE, SetSnapshotScheduleRequest.newBuilder()
+                .setMount(mount).setRootInode(rootInode).setHourly(hourly).setDaily(daily).setWeekly(weekly).build()));
+    }
+
+    @Override
+    default List<SnapshotSchedule> snapshotSchedules(String mount) {
+        return connection().call(Rpc.LIST_SNAPSHOT_SCHEDULES, ListSnapshotsRequest.newBuilder().setMount(mount).build())
+                .getSchedulesList().stream().map(WireValues::schedule).toList();
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+        return WireValues
+                .snapshot(connection().call(Rpc.RETIRE_SNAPSHOT_SUBTREE, RetireSnapshotSubtreeRequest.newBuilder()
+                        .setMount(mount).setRootInode(rootInode).setReadVersion(readVersion).build()));
+    }
+
+    @Override
+    default List<SnapshotInfo> snapshots(String mount) {
+        return connection().call(Rpc.LIST_SNAPSHOTS, ListSnapshotsRequest.newBuilder().setMount(mount).build())
+                .getSnapshotsList()
+                .stream().map(WireValues::snapshot).toList();
+    }
+
+    /** Returns when the server has found the first differences. The comparison fails if the connection is lost. */
+    @Override
+    default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
+        return RemoteDifferences.open(connection().streams(),
+                SnapshotDiffRequest.newBuilder().setMount(mount).setDirectory(directory)
+                        .setFromVersion(from).setToVersion(to).build(),
+                progress);
+    }
+
+    /** If the connection is lost, a restore that has changed anything still runs to its end. */
+    @Override
+    default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
+            boolean fromItself, LongConsumer progress) {
+        RestoreSubtreeResponse last = AnswerReader.last(connection().streams().newCall(Rpc.RESTORE_SUBTREE.method()),
+                "the restore", RestoreSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory)
+                        .setVersion(version).setMissingFiles(WireDifferences.missing(missing))
+                        .setFromItself(fromItself).build(),
+                response -> progress.accept(response.getChanges()));
+        return new RestoreResult(last.getChanges(), last.getMissing());
+    }
+
+    /** If the connection is lost, the server deletes the partial copy. */
+    @Override
+    default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        return AnswerReader.last(connection().streams().newCall(Rpc.CLONE_SUBTREE.method()), "the copy",
+                CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version)
+                        .setToParent(toParent).setToName(WireValues.name(toName)).build(),
+                response -> progress.accept(response.getEntries())).getInode();
+    }
+}

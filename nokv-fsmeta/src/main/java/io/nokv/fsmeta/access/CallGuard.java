@@ -1,0 +1,99 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.Actor;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** The checks that the calls of a {@link GuardedNamespace} share. Thread-safe. */
+final class CallGuard {
+    private final LocalNamespace all;
+    private final Rights rights;
+    private final Actor actor;
+
+    CallGuard(LocalNamespace all, Rights rights) {
+        this.all = all;
+        this.rights = rights;
+        this.actor = new UserActor(all, rights);
+    }
+
+    /** Reads in the whole mount, or in the part of it that the user may see. */
+    <T> T read(String mount, long version, Supplier<T> whole, Function<SubtreeView, T> ofPart) {
+        Set<Long> directories = rights.requireRead(mount);
+        if (directories == null) {
+            return whole.get();
+        }
+        try (NamespaceView view = all.view(version)) {
+            return ofPart.apply(new SubtreeView(view, mount, directories, rights));
+        }
+    }
+
+    /** Makes a change in {@code mounts} as the user. The namespace checks each of its steps through the actor. */
+    <T> T change(Collection<String> mounts, Supplier<T> change) {
+        CallContext context = CallContext.current().withActor(rights.principal().isEmpty() ? null : actor);
+        mounts.forEach(rights::requireRead);
+        // A token is valid for all mounts, but sync reports no loss to a user who sees only a part of one.
+        boolean mustBeDurable = context.asyncLeader() != 0
+                && mounts.stream().anyMatch(mount -> rights.changeable(mount) != null);
+        try {
+            return (mustBeDurable ? context.withAsyncLeader(0) : context).call(() -> rights.asUser(change));
+        } catch (NamespaceException e) {
+            throw StepRights.shown(rights, mounts, e);
+        }
+    }
+
+    /** Opens the latest version. The right to change something is never checked against a stale view. */
+    static NamespaceView latest(LocalNamespace all) {
+        return CallContext.current().withMaxStalenessMillis(0).call(() -> all.view(0));
+    }
+
+    void requireWrite(String mount, long directory) {
+        if (rights.changeable(mount) != null) {
+            try (NamespaceView view = latest(all)) {
+                new StepRights(rights).requireWrite(view, mount, directory);
+            }
+        }
+    }
+
+    /** Checks the right to change {@code directory} now and again after each transaction of a long change. */
+    LongConsumer whileWritable(String mount, long directory, LongConsumer progress) {
+        requireWrite(mount, directory);
+        AtomicLong checked = new AtomicLong();
+        return done -> {
+            if (checked.getAndSet(done) != done) {
+                requireWrite(mount, directory);
+            }
+            progress.accept(done);
+        };
+    }
+
+    void requireSession(String mount, Consumer<SessionRights> check) {
+        rights.requireWrite(mount);
+        if (!rights.isUnrestricted()) {
+            try (NamespaceView view = latest(all)) {
+                check.accept(new SessionRights(rights, new StepRights(rights), view, mount));
+            }
+        }
+    }
+
+    LocalNamespace administer(String what) {
+        rights.requireAdministrator(what);
+        return all;
+    }
+
+    /** Requires that a directory, and so its whole tree, is visible at {@code version}. Returns the version that was checked. */
+    long requireSeen(String mount, long directory, long version) {
+        return read(mount, version, () -> version, part -> {
+            part.require(directory);
+            return part.version();
+        });
+    }
+}

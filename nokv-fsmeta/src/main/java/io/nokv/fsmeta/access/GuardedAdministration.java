@@ -1,0 +1,126 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
+import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.XattrIndex;
+import io.nokv.fsmeta.api.XattrName;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** The calls for mounts, quotas, indexes, authorities and the whole database of a {@link GuardedNamespace}. */
+interface GuardedAdministration extends GuardedCalls {
+    @Override
+    default Mount registerMount(String name) {
+        return guard().administer("register mounts").registerMount(name);
+    }
+
+    @Override
+    default Mount retireMount(String name) {
+        return guard().administer("retire mounts").retireMount(name);
+    }
+
+    @Override
+    default Mount purgeMount(String name) {
+        rights().requireRead(name);
+        return guard().administer("purge mounts").purgeMount(name);
+    }
+
+    @Override
+    default Mount mount(String name) {
+        rights().requireRead(name);
+        return all().mount(name);
+    }
+
+    @Override
+    default List<Mount> mounts() {
+        return all().mounts().stream().filter(mount -> rights().sees(mount.name())).toList();
+    }
+
+    @Override
+    default Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
+        rights().requireRead(mount);
+        return rights().asActor(() -> guard().administer("set quotas").setQuota(mount, scope, limitBytes, limitInodes));
+    }
+
+    @Override
+    default boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
+        rights().requireRead(expected.mount());
+        return rights()
+                .asActor(() -> guard().administer("set quotas").compareAndSetQuota(expected, limitBytes, limitInodes));
+    }
+
+    @Override
+    default Quota quota(String mount, long scope) {
+        return guard().read(mount, 0, () -> all().quota(mount, scope), part -> {
+            part.requireList(scope);
+            return all().quota(mount, scope);
+        });
+    }
+
+    @Override
+    default List<Quota> quotas(String mount) {
+        return guard().read(mount, 0, () -> all().quotas(mount), SubtreeView::quotas);
+    }
+
+    @Override
+    default UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
+        rights().requireRead(mount);
+        return guard().administer("check usage").checkUsage(mount, repair, progress);
+    }
+
+    /** Requires a superuser, because an index slows down every user's changes of the attribute. */
+    @Override
+    default XattrIndex createIndex(String mount, String name, XattrName attribute) {
+        rights().requireRead(mount);
+        return guard().administer("create indexes").createIndex(mount, name, attribute);
+    }
+
+    @Override
+    default XattrIndex dropIndex(String mount, String name) {
+        rights().requireRead(mount);
+        return guard().administer("drop indexes").dropIndex(mount, name);
+    }
+
+    @Override
+    default List<XattrIndex> indexes(String mount) {
+        rights().requireRead(mount);
+        return all().indexes(mount);
+    }
+
+    @Override
+    default SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        rights().requireRead(mount);
+        if (action == SubtreeAuthority.Action.SEIZE) {
+            rights().requireAdministrator("seize a subtree");
+        }
+        guard().requireWrite(mount, directory);
+        return guard().change(List.of(mount), () -> all().changeAuthority(mount, directory, action, owner, era));
+    }
+
+    @Override
+    default List<SubtreeAuthority> authorities(String mount) {
+        return guard().read(mount, 0, () -> all().authorities(mount), SubtreeView::authorities);
+    }
+
+    @Override
+    default DatabaseCopy copyDatabase() {
+        return guard().administer("copy the database").copyDatabase();
+    }
+
+    @Override
+    default ClusterCopy copyCluster() {
+        return guard().administer("copy the database").copyCluster();
+    }
+
+    @Override
+    default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return guard().administer("check the database").checkDatabase(findings, progress);
+    }
+}

@@ -1,0 +1,68 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.AdvisoryLockSource;
+import io.nokv.fsmeta.api.FileLock;
+import io.nokv.fsmeta.api.LockResult;
+import io.nokv.fsmeta.api.Session;
+import java.util.List;
+
+/** The sessions and locks of a {@link GuardedNamespace}. */
+interface GuardedSessions extends GuardedCalls {
+    @Override
+    default AdvisoryLockSource rowLocks() {
+        return (mount, session) -> {
+            rights().requireRead(mount);
+            return all().rowLocks().advisoryLocks(mount, session);
+        };
+    }
+
+    @Override
+    default Session createSession(String mount, String client, long ttlMillis) {
+        rights().requireWrite(mount);
+        return guard().change(List.of(mount), () -> all().createSession(mount, client, ttlMillis));
+    }
+
+    @Override
+    default Session renewSession(String mount, long session) {
+        guard().requireSession(mount, check -> check.requireRenew(session));
+        return all().renewSession(mount, session);
+    }
+
+    @Override
+    default Session destroySession(String mount, long session) {
+        guard().requireSession(mount, check -> check.requireDestroy(session));
+        return all().destroySession(mount, session);
+    }
+
+    /** A user who may see only a part of the mount sees only the user's own sessions. */
+    @Override
+    default List<Session> sessions(String mount) {
+        return guard().read(mount, 0, () -> all().sessions(mount), part -> part.sessions(rights()));
+    }
+
+    @Override
+    default LockResult setLock(String mount, FileLock wanted, long waitMillis) {
+        guard().requireSession(mount, check -> check.requireLock(wanted));
+        LockResult result = all().setLock(mount, wanted, waitMillis);
+        return result.outcome() == LockResult.Outcome.GRANTED
+                ? result
+                : guard().read(mount, 0, () -> result,
+                        part -> new LockResult(result.outcome(), shown(part, result.lock())));
+    }
+
+    @Override
+    default FileLock getLock(String mount, FileLock wanted) {
+        return guard().read(mount, 0, () -> all().getLock(mount, wanted), part -> {
+            part.require(wanted.inode());
+            return shown(part, all().getLock(mount, wanted));
+        });
+    }
+
+    /** Hides the session of another user from a user who cannot list it. */
+    private FileLock shown(SubtreeView part, FileLock held) {
+        return held == null || part.isOwnSession(held.session())
+                ? held
+                : new FileLock(held.inode(), 0, held.owner(), held.kind(), held.type(), held.start(), held.end(),
+                        held.token());
+    }
+}

@@ -1,0 +1,95 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SnapshotSchedule;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** The calls that keep, compare and restore versions of a tree of a {@link GuardedNamespace}. */
+interface GuardedSnapshots extends GuardedCalls {
+    /** Checks only the directory: if it is visible at both versions, so is its whole tree. */
+    @Override
+    default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
+        rights().requireWholeTrees("comparing trees");
+        return all().diff(mount, directory, guard().requireSeen(mount, directory, from),
+                guard().requireSeen(mount, directory, to),
+                progress);
+    }
+
+    @Override
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        guard().requireWrite(mount, rootInode);
+        return guard().change(List.of(mount), () -> all().snapshotSubtree(mount, rootInode, label, ttlMillis));
+    }
+
+    @Override
+    default SnapshotInfo ensureSnapshot(String mount, long rootInode, String label, long ttlMillis) {
+        guard().requireWrite(mount, rootInode);
+        return guard().change(List.of(mount), () -> all().ensureSnapshot(mount, rootInode, label, ttlMillis));
+    }
+
+    @Override
+    default SnapshotSchedule scheduleSnapshots(String mount, long rootInode, int hourly, int daily, int weekly) {
+        guard().requireWrite(mount, rootInode);
+        if (!rights().isUnrestricted() && all().snapshotSchedules(mount).stream().anyMatch(
+                old -> old.rootInode() == rootInode && old.owner() != Principals.NO_ID
+                        && !rights().owns(old.owner()))) {
+            throw rights().notOwner("the snapshot schedule of directory " + rootInode);
+        }
+        return guard().change(List.of(mount), () -> all().scheduleSnapshots(mount, rootInode, hourly, daily, weekly));
+    }
+
+    @Override
+    default List<SnapshotSchedule> snapshotSchedules(String mount) {
+        return guard().read(mount, 0, () -> all().snapshotSchedules(mount),
+                part -> all().snapshotSchedules(mount).stream().filter(one -> part.has(one.rootInode())).toList());
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+        guard().requireWrite(mount, rootInode);
+        if (!rights().isUnrestricted()) {
+            try (NamespaceView view = CallGuard.latest(all())) {
+                for (SnapshotInfo snapshot : view.snapshots(mount)) {
+                    if (snapshot.rootInode() == rootInode && snapshot.readVersion() == readVersion
+                            && snapshot.owner() != Principals.NO_ID && !rights().owns(snapshot.owner())) {
+                        throw rights().notOwner("the snapshot of " + rootInode + " at version " + readVersion);
+                    }
+                }
+            }
+        }
+        return guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion));
+    }
+
+    @Override
+    default List<SnapshotInfo> snapshots(String mount) {
+        return guard().read(mount, 0, () -> all().snapshots(mount), SubtreeView::snapshots);
+    }
+
+    @Override
+    default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
+            boolean fromItself, LongConsumer progress) {
+        boolean part = rights().requireWrite(mount) != null;
+        rights().requireWholeTrees("restoring a tree");
+        long from = guard().requireSeen(mount, directory, version);
+        LongConsumer checked = guard().whileWritable(mount, directory, progress);
+        return guard().change(List.of(mount),
+                () -> all().restoreSubtree(mount, directory, from, missing, part || fromItself, checked));
+    }
+
+    @Override
+    default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        rights().requireWholeTrees("cloning a tree");
+        long from = guard().requireSeen(mount, directory, version);
+        LongConsumer checked = guard().whileWritable(mount, toParent, progress);
+        return guard().change(List.of(mount),
+                () -> all().cloneSubtree(mount, directory, from, toParent, toName, checked));
+    }
+}
