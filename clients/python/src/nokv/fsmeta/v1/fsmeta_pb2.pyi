@@ -2267,12 +2267,13 @@ class SnapshotDifference(_message.Message):
     def __init__(self, kind: _Optional[_Union[SnapshotDifference.Kind, str]] = ..., inode: _Optional[int] = ..., path_before: _Optional[bytes] = ..., path_after: _Optional[bytes] = ..., before: _Optional[_Union[InodeInfo, _Mapping]] = ..., after: _Optional[_Union[InodeInfo, _Mapping]] = ..., changes: _Optional[_Iterable[_Union[SnapshotDifference.Change, str]]] = ...) -> None: ...
 
 class SnapshotScheduleInfo(_message.Message):
-    __slots__ = ["daily", "hourly", "last_taken_at_ms", "mount", "problem", "root_inode", "weekly"]
+    __slots__ = ["daily", "hourly", "last_taken_at_ms", "mount", "problem", "retiring", "root_inode", "weekly"]
     DAILY_FIELD_NUMBER: _ClassVar[int]
     HOURLY_FIELD_NUMBER: _ClassVar[int]
     LAST_TAKEN_AT_MS_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    RETIRING_FIELD_NUMBER: _ClassVar[int]
     ROOT_INODE_FIELD_NUMBER: _ClassVar[int]
     WEEKLY_FIELD_NUMBER: _ClassVar[int]
     daily: int
@@ -2280,9 +2281,10 @@ class SnapshotScheduleInfo(_message.Message):
     last_taken_at_ms: int
     mount: str
     problem: str
+    retiring: int
     root_inode: int
     weekly: int
-    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., hourly: _Optional[int] = ..., daily: _Optional[int] = ..., weekly: _Optional[int] = ..., last_taken_at_ms: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., hourly: _Optional[int] = ..., daily: _Optional[int] = ..., weekly: _Optional[int] = ..., last_taken_at_ms: _Optional[int] = ..., problem: _Optional[str] = ..., retiring: _Optional[int] = ...) -> None: ...
 
 class SnapshotSettings(_message.Message):
     __slots__ = ["keep_history"]

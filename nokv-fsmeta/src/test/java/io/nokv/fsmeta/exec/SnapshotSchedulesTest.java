@@ -63,7 +63,8 @@ class SnapshotSchedulesTest {
 
             SnapshotInfo weekly = fs.namespace().snapshots(MOUNT).get(1);
             fs.namespace().retireSnapshot(MOUNT, d, weekly.readVersion());
-            fs.namespace().scheduleSnapshots(MOUNT, d, 1, 0, 0);
+            assertEquals(0, fs.namespace().scheduleSnapshots(MOUNT, d, 3, 2, 2).retiring());
+            assertEquals(4, fs.namespace().scheduleSnapshots(MOUNT, d, 1, 0, 0).retiring());
             awaitLabels(fs, d, "auto-2100-01-02-1000", "auto-2100-01-13-0400");
             fs.namespace().scheduleSnapshots(MOUNT, d, 0, 0, 0);
             assertEquals(List.of(), fs.namespace().snapshotSchedules(MOUNT));

@@ -388,7 +388,7 @@ class EveryRpcTest {
         all.add(scenario(Rpc.LIST_SNAPSHOTS, call("snapshots", MOUNT), List.of(snapshot), c -> c.snapshots(MOUNT)));
         all.add(scenario(Rpc.SNAPSHOT_SUBTREE, call("ensureSnapshot", MOUNT, ROOT, "v1", 7L), snapshot,
                 c -> c.ensureSnapshot(MOUNT, ROOT, "v1", 7)));
-        SnapshotSchedule schedule = new SnapshotSchedule(MOUNT, ROOT, 1, 2, 3, 4, "paused", 0);
+        SnapshotSchedule schedule = new SnapshotSchedule(MOUNT, ROOT, 1, 2, 3, 4, "paused", 0, 5);
         all.add(scenario(Rpc.SET_SNAPSHOT_SCHEDULE, call("scheduleSnapshots", MOUNT, ROOT, 1, 2, 3), schedule,
                 c -> c.scheduleSnapshots(MOUNT, ROOT, 1, 2, 3)));
         all.add(scenario(Rpc.LIST_SNAPSHOT_SCHEDULES, call("snapshotSchedules", MOUNT), List.of(schedule),

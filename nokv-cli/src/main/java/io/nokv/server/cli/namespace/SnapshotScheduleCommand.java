@@ -10,6 +10,9 @@ import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,17 +26,19 @@ final class SnapshotScheduleCommand extends NamespaceCommand.InMount {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "The directory, or its inode number.")
     private @Nullable String path;
 
-    @Option(names = "--hourly", paramLabel = "N", description = "The number of hourly snapshots to keep. Default: 0.")
-    private int hourly;
+    @Option(names = "--hourly", paramLabel = "N", description = "The number of hourly snapshots to keep. Default: unchanged, or 0 for a new schedule.")
+    private @Nullable Integer hourly;
 
-    @Option(names = "--daily", paramLabel = "N", description = "The number of daily snapshots to keep. Default: 0.")
-    private int daily;
+    @Option(names = "--daily", paramLabel = "N", description = "The number of daily snapshots to keep. Default: unchanged, or 0 for a new schedule.")
+    private @Nullable Integer daily;
 
-    @Option(names = "--weekly", paramLabel = "N", description = "The number of weekly snapshots to keep. Default: 0.")
-    private int weekly;
+    @Option(names = "--weekly", paramLabel = "N", description = "The number of weekly snapshots to keep. Default: unchanged, or 0 for a new schedule.")
+    private @Nullable Integer weekly;
 
     @Option(names = "--remove", description = "Removes the schedule. Its snapshots stay until you retire them.")
     private boolean remove;
+
+    private int retiring = SnapshotSchedule.NOT_COUNTED;
 
     SnapshotScheduleCommand(Terminal terminal) {
         super(terminal);
@@ -41,8 +46,9 @@ final class SnapshotScheduleCommand extends NamespaceCommand.InMount {
 
     @Override
     protected Table ask(Namespace namespace) {
-        boolean keeps = hourly != 0 || daily != 0 || weekly != 0;
-        if (path == null ? keeps || remove : keeps == remove) {
+        List<Integer> given = Stream.of(hourly, daily, weekly).filter(Objects::nonNull).toList();
+        boolean keeps = given.stream().anyMatch(count -> count != 0);
+        if (path == null ? keeps || remove : remove ? keeps : given.isEmpty()) {
             throw new CommandFailure(ExitCode.USAGE,
                     "specify PATH with either --remove or at least one of --hourly, --daily and --weekly; to list the schedules, specify none of them");
         }
@@ -52,7 +58,32 @@ final class SnapshotScheduleCommand extends NamespaceCommand.InMount {
         long root = path.matches("[0-9]{1,18}")
                 ? Long.parseLong(path)
                 : NamespacePath.find(namespace, mount(), path).inode();
-        return table(List.of(namespace.scheduleSnapshots(mount(), root, hourly, daily, weekly)));
+        SnapshotSchedule result = remove
+                ? namespace.scheduleSnapshots(mount(), root, 0, 0, 0)
+                : change(namespace, root);
+        retiring = result.retiring();
+        return table(List.of(result));
+    }
+
+    /** Sets the given numbers and keeps the others, because a number that drops to 0 retires snapshots. */
+    private SnapshotSchedule change(Namespace namespace, long root) {
+        Optional<SnapshotSchedule> old = namespace.snapshotSchedules(mount()).stream()
+                .filter(one -> one.rootInode() == root).findFirst();
+        int hours = hourly != null ? hourly : old.map(SnapshotSchedule::hourly).orElse(0);
+        int days = daily != null ? daily : old.map(SnapshotSchedule::daily).orElse(0);
+        int weeks = weekly != null ? weekly : old.map(SnapshotSchedule::weekly).orElse(0);
+        if (hours == 0 && days == 0 && weeks == 0) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "the schedule would keep no snapshots; to remove it, specify --remove");
+        }
+        return namespace.scheduleSnapshots(mount(), root, hours, days, weeks);
+    }
+
+    @Override
+    protected Optional<String> summary() {
+        return retiring == SnapshotSchedule.NOT_COUNTED
+                ? Optional.empty()
+                : Optional.of("This change retires " + retiring + (retiring == 1 ? " snapshot." : " snapshots."));
     }
 
     private static Table table(List<SnapshotSchedule> schedules) {

@@ -226,14 +226,17 @@ public final class WireValues {
     }
 
     public static SnapshotScheduleInfo schedule(SnapshotSchedule s) {
-        return SnapshotScheduleInfo.newBuilder().setMount(s.mount()).setRootInode(s.rootInode()).setHourly(s.hourly())
+        SnapshotScheduleInfo.Builder out = SnapshotScheduleInfo.newBuilder().setMount(s.mount())
+                .setRootInode(s.rootInode()).setHourly(s.hourly())
                 .setDaily(s.daily()).setWeekly(s.weekly()).setLastTakenAtMs(s.lastTakenAtMillis())
-                .setProblem(s.problem()).build();
+                .setProblem(s.problem());
+        return (s.retiring() == SnapshotSchedule.NOT_COUNTED ? out : out.setRetiring(s.retiring())).build();
     }
 
     public static SnapshotSchedule schedule(SnapshotScheduleInfo s) {
         return new SnapshotSchedule(s.getMount(), s.getRootInode(), s.getHourly(), s.getDaily(), s.getWeekly(),
-                s.getLastTakenAtMs(), s.getProblem(), Principals.NO_ID);
+                s.getLastTakenAtMs(), s.getProblem(), Principals.NO_ID,
+                s.hasRetiring() ? s.getRetiring() : SnapshotSchedule.NOT_COUNTED);
     }
 
     // ---- watch ------------------------------------------------------------------------------------------------

@@ -90,7 +90,7 @@ public final class SnapshotSchedules {
                 if (old != null) {
                     delete(txn, reads.mount, root, old);
                 }
-                return describe(name, root, next, "");
+                return describe(name, root, next, "", 0);
             }
             mounts.admit(txn, reads.mount, name);
             reads.requireDirectory(root);
@@ -100,18 +100,36 @@ public final class SnapshotSchedules {
             }
             txn.put(Keys.snapshotSchedule(reads.mount, root), next.encode());
             Topic.SNAPSHOT_SCHEDULES.announce(txn, reads.mount);
-            return describe(name, root, next, problem(reads, root, Principals.NO_ID));
+            return describe(name, root, next, problem(reads, root, Principals.NO_ID), retiring(reads, root, next));
         }).value();
     }
 
     public List<SnapshotSchedule> list(NamespaceReads reads) {
         return read(reads.view, reads.mount).entrySet().stream().map(one -> describe(reads.mountName, one.getKey(),
-                one.getValue(), problem(reads, one.getKey(), one.getValue().owner()))).toList();
+                one.getValue(), problem(reads, one.getKey(), one.getValue().owner()), SnapshotSchedule.NOT_COUNTED))
+                .toList();
     }
 
-    private static SnapshotSchedule describe(String mount, long root, SnapshotScheduleRecord record, String problem) {
+    /** Returns the number of existing snapshots that the next {@link #rotate} retires. */
+    private int retiring(NamespaceReads reads, long root, SnapshotScheduleRecord record) {
+        long now = clock.wallMillis();
+        SnapshotScheduleRecord listed = withoutRetired(reads, root, record);
+        return new Rotation(new Rotation(record).isDue(now) ? plus(listed, Long.MAX_VALUE, now) : listed).surplus()
+                .stream().filter(listed.taken()::contains).toList().size();
+    }
+
+    /** Removes the snapshots that a user has retired from the list of a schedule. */
+    private static SnapshotScheduleRecord withoutRetired(NamespaceReads reads, long root,
+            SnapshotScheduleRecord record) {
+        Set<Long> existing = Snapshots.ofDirectory(reads.view, reads.mount, reads.mountName, root).stream()
+                .map(SnapshotInfo::readVersion).collect(Collectors.toSet());
+        return record.withTaken(record.taken().stream().filter(one -> existing.contains(one.version())).toList());
+    }
+
+    private static SnapshotSchedule describe(String mount, long root, SnapshotScheduleRecord record, String problem,
+            int retiring) {
         return new SnapshotSchedule(mount, root, record.hourly(), record.daily(), record.weekly(),
-                record.taken().isEmpty() ? 0 : record.taken().getLast().atMillis(), problem, record.owner());
+                record.taken().isEmpty() ? 0 : record.taken().getLast().atMillis(), problem, record.owner(), retiring);
     }
 
     private static SortedMap<Long, SnapshotScheduleRecord> read(View view, long mount) {
@@ -186,11 +204,7 @@ public final class SnapshotSchedules {
     private void rotate(NamespaceReads reads, long root, SnapshotScheduleRecord stored, long now) {
         byte[] key = Keys.snapshotSchedule(reads.mount, root);
         SnapshotScheduleRecord current = stored;
-        Set<Long> existing = Snapshots.ofDirectory(reads.view, reads.mount, reads.mountName, root).stream()
-                .map(SnapshotInfo::readVersion).collect(Collectors.toSet());
-        // A user may have retired some.
-        SnapshotScheduleRecord listed = stored
-                .withTaken(stored.taken().stream().filter(one -> existing.contains(one.version())).toList());
+        SnapshotScheduleRecord listed = withoutRetired(reads, root, stored);
         if (new Rotation(stored).isDue(now)) {
             long version = snapshots.publish(reads.mountName, root, Rotation.label(now), 0, stored.owner(), txn -> {
                 replace(txn, key, stored, plus(listed, txn.version(), now));

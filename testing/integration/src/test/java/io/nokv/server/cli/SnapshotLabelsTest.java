@@ -66,6 +66,18 @@ class SnapshotLabelsTest {
     }
 
     @Test
+    void anOmittedNumberOfAScheduleKeepsItsValue() throws SQLException {
+        String list = "SELECT concat_ws(' ', hourly, daily, weekly) FROM SNAPSHOT_SCHEDULES()";
+        sql("SELECT * FROM SCHEDULE_SNAPSHOTS('/', weekly => 52)");
+        String output = run("snapshot", "schedule", "/", "--hourly", "2");
+        assertEquals(List.of("2 0 52"), sql(list));
+        assertTrue(output.contains("This change retires 0 snapshots."), output);
+        run("snapshot", "schedule", "/", "--weekly", "0");
+        CapturedRun.of("snapshot", "schedule", "/", "--hourly", "0", "--data", directory.toString()).expect(2);
+        assertEquals(List.of("2 0 0"), sql(list));
+    }
+
+    @Test
     void schedulesAreSetListedAndRemoved() throws SQLException {
         String list = "SELECT concat(hourly, daily, weekly, problem) FROM SNAPSHOT_SCHEDULES() s JOIN inodes i ON i.mount = s.mount AND i.inode = s.root_inode";
         assertEquals(List.of("070"), sql("SELECT * FROM SCHEDULE_SNAPSHOTS('/', daily => 7)", list));
