@@ -52,6 +52,8 @@ public record JournalEntry(long id, long version, Kind kind, Cause cause, String
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Place(byte @Nullable [] path, List<Long> directories) {
         public static final int MAX_PATH_BYTES = 16_384;
+        /** The directories below this depth are not listed. */
+        public static final int MAX_DIRECTORIES = 1_024;
     }
 
     /**

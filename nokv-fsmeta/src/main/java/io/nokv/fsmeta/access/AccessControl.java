@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 public final class AccessControl {
     private final LocalNamespace all;
     private final boolean open;
+    final JournalCommits.Cache largeCommits = new JournalCommits.Cache();
 
     /**
      * @param open whether everybody may do everything while there is no user; else nobody may do anything then

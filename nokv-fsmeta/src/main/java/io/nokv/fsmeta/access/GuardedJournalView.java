@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The journals as one user may read them. A path is visible if it was below a directory that is granted now. A user with a uid must also be able to
- * list each directory on it now. Safe for one thread at a time.
+ * list each directory on it now. A state is visible if the entry was also visible at that end of the transaction. Safe for one thread at a time.
  */
 final class GuardedJournalView implements JournalView {
     private final JournalView all;
@@ -47,11 +47,12 @@ final class GuardedJournalView implements JournalView {
     public Rows<JournalEntry> scan(String mount, JournalQuery query, Runnable tick) {
         rights.requireRead(mount);
         Rows<JournalEntry> rows = all.scan(mount, query, tick);
+        JournalCommits commits = new JournalCommits(all, mount, query.lastVersion(), tick, rights.largeCommits());
         return new Rows<>() {
             @Override
             public @Nullable JournalEntry next() {
                 for (JournalEntry change = rows.next(); change != null; change = rows.next()) {
-                    JournalEntry shown = shown(parts.apply(mount), change);
+                    JournalEntry shown = shown(parts.apply(mount), change, commits);
                     // The query may have matched a hidden path.
                     if (shown != null && query.matches(shown)) {
                         return shown;
@@ -63,6 +64,7 @@ final class GuardedJournalView implements JournalView {
             @Override
             public void close() {
                 rows.close();
+                commits.close();
             }
         };
     }
@@ -70,14 +72,16 @@ final class GuardedJournalView implements JournalView {
     /** Returns claimed changes as the user may see them. A hidden one keeps its id, because the user must be able to finish it. */
     List<JournalEntry> masked(String mount, List<JournalEntry> changes) {
         SubtreeView part = parts.apply(mount);
-        return changes.stream().map(change -> Objects.requireNonNullElseGet(shown(part, change),
-                () -> new JournalEntry(change.id(), change.version(), change.kind(), JournalEntry.Cause.NONE, "", 0,
-                        null,
-                        null, null, null, Map.of())))
-                .toList();
+        long last = changes.stream().mapToLong(JournalEntry::version).max().orElse(0);
+        try (JournalCommits commits = new JournalCommits(all, mount, last, () -> {}, rights.largeCommits())) {
+            return changes.stream().map(change -> Objects.requireNonNullElseGet(shown(part, change, commits),
+                    () -> new JournalEntry(change.id(), change.version(), change.kind(), JournalEntry.Cause.NONE, "", 0,
+                            null, null, null, null, Map.of())))
+                    .toList();
+        }
     }
 
-    private @Nullable JournalEntry shown(@Nullable SubtreeView part, JournalEntry e) {
+    private @Nullable JournalEntry shown(@Nullable SubtreeView part, JournalEntry e, JournalCommits commits) {
         if (!e.kind().isOfFiles()) {
             boolean isVisible = switch (e.kind()) {
                 case GAP -> true;
@@ -94,24 +98,33 @@ final class GuardedJournalView implements JournalView {
         if (place == null && oldPlace == null) {
             return null;
         }
+        CommitMoves moves = commits.at(e.version());
+        Place source = e.oldPlace() == null ? place : oldPlace;
+        boolean showsBefore = source != null && isVisible(part, moves.directoriesBefore(e, source), e.inode());
+        boolean showsAfter = place != null && isVisible(part, moves.directoriesAfter(e, place), e.inode());
         return new JournalEntry(e.id(), e.version(), e.kind(), e.cause(), e.user(), e.inode(), place, oldPlace,
-                e.oldPlace() != null && oldPlace == null ? null : shown(part, e.before()),
-                place == null ? null : shown(part, e.after()), part.showsWholeTrees() ? e.details() : Map.of());
+                showsBefore ? shown(part, e.before()) : null, showsAfter ? shown(part, e.after()) : null,
+                part.showsWholeTrees() ? e.details() : Map.of());
     }
 
     private static @Nullable Place shown(SubtreeView part, @Nullable Place place, long inode) {
-        if (place == null || part.isGranted(inode)) {
-            return place;
+        return place != null && isVisible(part, place.directories(), inode) ? place : null;
+    }
+
+    /** @param directories those above the inode, from the root down; null if they are unknown */
+    private static boolean isVisible(SubtreeView part, @Nullable List<Long> directories, long inode) {
+        if (part.isGranted(inode)) {
+            return true;
         }
-        for (long directory : place.directories().reversed()) {
+        for (long directory : directories == null ? List.<Long>of() : directories.reversed()) {
             if (!part.showsWholeTrees() && !part.lists(directory)) {
-                return null;
+                return false;
             }
             if (part.isGranted(directory)) {
-                return place;
+                return true;
             }
         }
-        return null;
+        return false;
     }
 
     /** Hides what a user with a uid may not read of an inode, by its permissions then or now. */

@@ -71,6 +71,10 @@ final class Rights {
         return tokenRoles == null ? Principals.of(name, id) : Principals.ofToken(user, tokenRoles.names());
     }
 
+    JournalCommits.Cache largeCommits() {
+        return access.largeCommits;
+    }
+
     /** Returns whether the user has logged in with a token. */
     boolean hasToken() {
         return tokenRoles != null;

@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoricalPaths {
     private static final long CACHE_BYTES = 4 << 20;
-    /** The directories below this depth are not listed in a place. */
-    private static final int MAX_DEPTH = 1_024;
 
     /** The entry of a directory. */
     record Link(long parent, FileName name) {}
@@ -57,7 +55,7 @@ final class HistoricalPaths {
         Directory below(long inode, FileName name, boolean hasArrived) {
             byte[] own = placeOf(name).path();
             return new Directory(root, own == null ? null : Bytes.concat(own, new byte[]{'/'}),
-                    directories.size() < MAX_DEPTH
+                    directories.size() < JournalEntry.Place.MAX_DIRECTORIES
                             ? Stream.concat(directories.stream(), Stream.of(inode)).toList()
                             : directories,
                     isLive && !hasArrived);
