@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 /** The decoding of the kernel's requests about open files. Thread-safe. */
 final class FileRequests implements KernelMount.FileSystem {
@@ -69,10 +70,10 @@ final class FileRequests implements KernelMount.FileSystem {
         return true;
     }
 
-    void create(Request r, Mutation.Create create, int validSeconds) {
+    void create(Request r, Mutation.Create create, Duration nameCache) {
         OpenFiles.Created created = files.create(create);
         ByteBuffer out = r.answer();
-        Request.putEntry(out, created.attributes(), validSeconds);
+        Request.putEntry(out, created.attributes(), nameCache);
         putOpened(out, created.handle());
     }
 

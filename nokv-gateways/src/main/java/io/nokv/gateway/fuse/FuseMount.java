@@ -26,15 +26,23 @@ public final class FuseMount implements AutoCloseable {
         this.parts = parts;
     }
 
+    /** Mounts a directory of a namespace without a cache of names. */
+    public static FuseMount mount(RetryingNamespace server, String mount, long root, MountContents contents,
+            Path mountPoint) throws IOException {
+        return mount(server, mount, root, contents, mountPoint, Duration.ZERO);
+    }
+
     /**
      * Mounts a directory of a namespace. The caller closes {@code contents} after the result.
      *
      * @param server the client that {@code contents} uses too. Its retries end with the unmount
      * @param root the inode of the directory
      * @param mountPoint an existing local directory
+     * @param nameCache how long the kernel may use a name without looking it up again. Unless it is zero, a call can act on a file that another client has
+     *        just renamed
      */
     public static FuseMount mount(RetryingNamespace server, String mount, long root, MountContents contents,
-            Path mountPoint) throws IOException {
+            Path mountPoint, Duration nameCache) throws IOException {
         Namespace durable = server.namespace();
         Namespace namespace = AsynchronousCommits.of(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
@@ -54,7 +62,7 @@ public final class FuseMount implements AutoCloseable {
                 parts.push(() -> inodes.open().forEach(data::flushOrDrop));
                 contents.repeat("write back the open files", WRITE_BACK, files::writeBack);
                 kernel.serve(new NamespaceFiles(namespace, mount, contents, inodes,
-                        new FileRequests(inodes, files, data, locks, kernel, cache), data));
+                        new FileRequests(inodes, files, data, locks, kernel, cache), data, nameCache));
             } finally {
                 parts.push(kernel::close);
             }

@@ -23,6 +23,11 @@ final class KernelMount implements AutoCloseable {
     interface FileSystem {
         /** False when there is no answer to this kind of request. Throws what {@link Errno} knows numbers for. */
         boolean answer(Request request) throws IOException;
+
+        /** Returns whether the kernel may cache names. Only then does a listing with attributes save lookups. */
+        default boolean cachesNames() {
+            return false;
+        }
     }
 
     /** The work for a request that is answered on another thread. It puts the body of the reply, or throws. */
@@ -43,10 +48,12 @@ final class KernelMount implements AutoCloseable {
     private static final int MOUNT_RDONLY = 1;
     private static final int UNMOUNT_FORCE = 1;
     private static final int UNMOUNT_DETACH = 2;
+    /** Without FUSE_EXPLICIT_INVAL_DATA, the kernel drops a file's pages when a lookup changes its size. It would otherwise extend them with zeros. */
     private static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
-            | Protocol.DO_READDIRPLUS | Protocol.READDIRPLUS_AUTO | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
-            | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.EXPLICIT_INVAL_DATA | Protocol.HANDLE_KILLPRIV_V2
+            | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
+            | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.HANDLE_KILLPRIV_V2
             | Protocol.SETXATTR_EXT;
+    private static final int LISTED_ATTRIBUTES = Protocol.DO_READDIRPLUS | Protocol.READDIRPLUS_AUTO;
     private static final int LOCKS = Protocol.POSIX_LOCKS | Protocol.FLOCK_LOCKS;
 
     private final String directory;
@@ -142,7 +149,7 @@ final class KernelMount implements AutoCloseable {
     private int answer(FileSystem files, Request request) {
         try {
             if (request.opcode() == Protocol.INIT) {
-                agree(request);
+                agree(request, files);
             } else if (!files.answer(request)) {
                 return 0;
             }
@@ -185,7 +192,7 @@ final class KernelMount implements AutoCloseable {
         }
     }
 
-    private void agree(Request request) {
+    private void agree(Request request, FileSystem files) {
         int major = request.nextInt();
         int minor = request.nextInt();
         int readAhead = request.nextInt();
@@ -195,7 +202,7 @@ final class KernelMount implements AutoCloseable {
         }
         ByteBuffer out = request.answer();
         out.putInt(Protocol.MAJOR).putInt(Protocol.MINOR).putInt(readAhead)
-                .putInt(offered & (isReadOnly ? WANTED : WANTED | LOCKS));
+                .putInt(offered & (WANTED | (isReadOnly ? 0 : LOCKS) | (files.cachesNames() ? LISTED_ATTRIBUTES : 0)));
         out.putShort((short) THREADS).putShort((short) THREADS).putInt(MOST_PAGES * PAGE_BYTES).putInt(1);
         out.putShort((short) MOST_PAGES).putShort((short) 0).put(new byte[32]);
     }

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.ListingCookies;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -39,7 +40,7 @@ final class Listing {
     }
 
     /** Puts what follows {@code offset}, with {@code plus} as answers to LOOKUP too, as far as there is room. */
-    void put(ByteBuffer out, long directory, long handle, long offset, boolean plus, int validSeconds) {
+    void put(ByteBuffer out, long directory, long handle, long offset, boolean plus, Duration nameCache) {
         Node node = inodes.get(directory);
         if (offset == 0 && !putDots(out, directory, 1, ".", plus)
                 || offset <= 1 && !putDots(out, directory, 2, "..", plus)
@@ -54,7 +55,7 @@ final class Listing {
                 throw new Errno.Refusal(Errno.EINVAL);
             }
             node.endsAt(handle, plus
-                    ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), validSeconds)
+                    ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), nameCache)
                     : putNames(out, directory, namespace.readDir(mount, directory, after, most, 0)));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
@@ -79,7 +80,7 @@ final class Listing {
     }
 
     /** As {@link #putNames}. */
-    private long putPlus(ByteBuffer out, long directory, DirPage page, int validSeconds) {
+    private long putPlus(ByteBuffer out, long directory, DirPage page, Duration nameCache) {
         long cookie = 0;
         for (Entry entry : page.entries()) {
             byte[] name = entry.name().bytes();
@@ -87,7 +88,7 @@ final class Listing {
                 return 0;
             }
             Attributes attributes = inodes.remember(entry.attributes());
-            Request.putEntry(out, attributes, validSeconds);
+            Request.putEntry(out, attributes, nameCache);
             cookie = cookies.cookie(directory, entry.name());
             putItem(out, entry.inode(), cookie, attributes.type(), name);
         }
@@ -99,7 +100,7 @@ final class Listing {
             return false;
         }
         if (plus) {
-            Request.putEntry(out, null, 0);
+            Request.putEntry(out, null, Duration.ZERO);
         }
         putItem(out, directory, cookie, FileType.DIRECTORY, name.getBytes(StandardCharsets.US_ASCII));
         return true;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * what FUSE itself costs. It has the calls of mdtest and no others: mkdir, create, write, stat and unlink.
  */
 public final class LocalFiles implements KernelMount.FileSystem {
-    private static final int VALID_SECONDS = 10;
-
     private final AtomicLong numbers = new AtomicLong(Namespace.ROOT_INODE);
     private final Map<Long, Path> paths = new ConcurrentHashMap<>();
     private final Map<Path, Long> inodes = new ConcurrentHashMap<>();
@@ -46,7 +45,8 @@ public final class LocalFiles implements KernelMount.FileSystem {
         switch (r.opcode()) {
             case Protocol.LOOKUP -> putEntry(r, child(r));
             case Protocol.GETATTR ->
-                Request.put(r.answer().putLong(VALID_SECONDS).putLong(0), attributes(r.inode(), path(r)));
+                Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE_SECONDS).putLong(0),
+                        attributes(r.inode(), path(r)));
             case Protocol.MKDIR -> {
                 r.skip(8);
                 putEntry(r, Files.createDirectory(child(r)));
@@ -106,7 +106,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
     private ByteBuffer putEntry(Request r, Path path) throws IOException {
         Attributes found = Files.exists(path) ? attributes(inode(path), path) : null;
         ByteBuffer out = r.answer();
-        Request.putEntry(out, found, VALID_SECONDS);
+        Request.putEntry(out, found, Duration.ZERO);
         return out;
     }
 

@@ -19,12 +19,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
+import java.time.Duration;
 import java.util.List;
 
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
-    /** How long the kernel relies on what it was told when no watch corrects it. */
-    private static final int VALID_SECONDS = 10;
     private static final int EXCLUSIVE = 0200;
     private static final int BLOCK_BYTES = 4_096;
     /** The capacity that is reported for a blob store in S3, which has no limit. */
@@ -37,9 +36,12 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private final FileRequests files;
     private final FileData data;
     private final Listing listing;
+    private final Duration nameCache;
 
+    /** @param nameCache how long the kernel may use a name without looking it up again */
     NamespaceFiles(Namespace namespace, String mount, MountContents contents, Inodes inodes, FileRequests files,
-            FileData data) {
+            FileData data, Duration nameCache) {
+        this.nameCache = nameCache;
         this.namespace = namespace;
         this.mount = mount;
         this.contents = contents;
@@ -47,6 +49,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.files = files;
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
+    }
+
+    @Override
+    public boolean cachesNames() {
+        return !nameCache.isZero();
     }
 
     @Override
@@ -99,7 +106,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 int size = r.nextInt();
                 ByteBuffer out = r.answer();
                 listing.put(out.limit(out.position() + size), r.inode(), handle, offset,
-                        r.opcode() == Protocol.READDIRPLUS, VALID_SECONDS);
+                        r.opcode() == Protocol.READDIRPLUS, nameCache);
             }
             case Protocol.FSYNCDIR, Protocol.SYNCFS, Protocol.RELEASEDIR -> {
                 // Every change of a name is already durable, and an open directory has no state.
@@ -150,7 +157,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
         if (found == null) {
             // Not cached, so that a file is found as soon as another client has created it.
-            Request.putEntry(r.answer(), null, 0);
+            Request.putEntry(r.answer(), null, Duration.ZERO);
         } else {
             putEntry(r, found);
         }
@@ -176,7 +183,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         int mode = r.nextInt();
         r.skip(8);
         try {
-            files.create(r, creation(r, FileType.FILE, mode, 0, r.nextName(), null), VALID_SECONDS);
+            files.create(r, creation(r, FileType.FILE, mode, 0, r.nextName(), null), nameCache);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.ALREADY_EXISTS && (flags & EXCLUSIVE) == 0) {
                 // Another client was first. The kernel looks the name up again, checks the permissions and applies O_TRUNC.
@@ -204,13 +211,13 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     private void putEntry(Request r, Attributes attributes) {
         Attributes known = inodes.remember(attributes);
-        r.answerEntry(known, VALID_SECONDS);
+        r.answerEntry(known, nameCache);
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------
 
     private static void putAttributes(Request r, Attributes attributes) {
-        Request.put(r.answer().putLong(VALID_SECONDS).putLong(0), attributes);
+        Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE_SECONDS).putLong(0), attributes);
     }
 
     private void setAttributes(Request r) throws IOException {

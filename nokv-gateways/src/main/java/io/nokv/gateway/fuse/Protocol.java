@@ -57,7 +57,6 @@ final class Protocol {
     static final int PARALLEL_DIROPS = 1 << 18;
     static final int MAX_PAGES = 1 << 22;
     static final int CACHE_SYMLINKS = 1 << 23;
-    static final int EXPLICIT_INVAL_DATA = 1 << 25;
     static final int HANDLE_KILLPRIV_V2 = 1 << 28;
     static final int SETXATTR_EXT = 1 << 29;
 

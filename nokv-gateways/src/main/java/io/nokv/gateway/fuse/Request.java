@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 
 /**
  * A request of the kernel and the answer to it, which share one buffer: what is asked is read before the answer begins. The kernel calls
@@ -14,6 +15,8 @@ final class Request {
     static final int HEADER_BYTES = 40;
     static final int ANSWER_HEADER_BYTES = 16;
     static final int ENTRY_BYTES = 128;
+    /** How long the kernel caches attributes that neither a lookup nor the watch refreshes. */
+    static final long ATTRIBUTE_CACHE_SECONDS = 10;
     private static final long KERNEL_ROOT = 1;
     private static final long SECOND = 1_000_000_000L;
     private static final int BLOCK_BYTES = 64 << 10;
@@ -133,17 +136,17 @@ final class Request {
     }
 
     /** Answers with an entry, which can be the root. */
-    void answerEntry(Attributes attributes, int validSeconds) {
+    void answerEntry(Attributes attributes, Duration nameCache) {
         ByteBuffer out = answer();
-        putEntry(out, attributes, validSeconds);
+        putEntry(out, attributes, nameCache);
         out.putLong(ANSWER_HEADER_BYTES, kernelNumber(attributes.inode(), root));
     }
 
     /** Puts that the name leads to an inode other than the root, or with null that it does not exist. */
-    static void putEntry(ByteBuffer out, Attributes attributes, int validSeconds) {
+    static void putEntry(ByteBuffer out, Attributes attributes, Duration nameCache) {
         out.putLong(attributes == null ? 0 : attributes.inode());
         out.putLong(0); // generation: inode numbers are never used again
-        out.putLong(validSeconds).putLong(validSeconds).putInt(0).putInt(0);
+        out.putLong(nameCache.toSeconds()).putLong(ATTRIBUTE_CACHE_SECONDS).putInt(nameCache.toNanosPart()).putInt(0);
         if (attributes == null) {
             out.put(new byte[88]);
         } else {

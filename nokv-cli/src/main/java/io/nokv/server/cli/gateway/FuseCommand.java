@@ -6,12 +6,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.gateway.fuse.FuseMount;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cli.support.Millis;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.sql.api.Backend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,6 +28,10 @@ public final class FuseCommand extends GatewayCommand {
 
     @Option(names = "--path", paramLabel = "PATH", description = "The directory of the mount that becomes the root of the file system. Default: /.")
     private String path = "/";
+
+    @Option(names = "--name-cache", paramLabel = "TIME", converter = Millis.class, description = "How long the kernel may use a name without looking it up again. "
+            + "Use it only if no other client renames or removes files, because a call can then act on the file that had the name before. Default: 0s.")
+    private long nameCacheMillis;
 
     FuseCommand(Terminal terminal) {
         super(terminal);
@@ -46,7 +52,7 @@ public final class FuseCommand extends GatewayCommand {
     @Override
     void serve(Backend backend) throws IOException, InterruptedException {
         try (FuseMount fuse = FuseMount.mount(backend.server(), backend.mount(), root(backend), backend.contents(),
-                mountPoint)) {
+                mountPoint, Duration.ofMillis(nameCacheMillis))) {
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
             fuse.awaitUnmount();
         }

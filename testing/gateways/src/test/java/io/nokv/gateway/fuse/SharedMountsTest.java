@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,6 +52,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Two FUSE mounts and an S3 gateway on one namespace and one blob directory. The second mount receives no watch events, so its consistency cannot come from
@@ -87,7 +90,7 @@ class SharedMountsTest {
 
     /** Returns a client whose watches follow a mount that never changes. */
     private static Namespace withoutEvents(Namespace target) {
-        String quiet = target.registerMount("quiet").name();
+        String quiet = target.registerMount("quiet-" + target.readVersion()).name();
         return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
                 (_, method, arguments) -> method.getName().equals("watchSubtree")
                         ? target.watchSubtree(quiet, Namespace.ROOT_INODE, 0)
@@ -229,6 +232,74 @@ class SharedMountsTest {
             try (Descriptor reader = Descriptor.open(second.resolve("closed"), Descriptor.READ_WRITE)) {
                 assertEquals(text, reader.read());
             }
+        }
+    }
+
+    /** A command on the mount without events, and the files that must exist afterwards, with their modes and bytes. */
+    private record ByName(String command, String expected) {}
+
+    private static final List<ByName> BY_NAME = List.of(
+            new ByName("cat d/f > d/copy", "d/copy 644 new; d/f 644 new"),
+            new ByName("echo written > d/f", "d/f 644 written"),
+            new ByName("printf N | dd of=d/f conv=notrunc status=none", "d/f 644 New"),
+            new ByName("truncate -s 1 d/f; echo >> d/f", "d/f 644 n"),
+            new ByName("chmod 600 d/f", "d/f 600 new"),
+            new ByName("ln d/f d/link", "d/f 644 new; d/link 644 new"),
+            new ByName("mv d/f d/g", "d/g 644 new"),
+            new ByName("rm d/f; echo created > d/g", "d/g 644 created"));
+
+    /** The second mount uses a name, the first gives the name to another file, and the second uses it again. */
+    @ParameterizedTest
+    @CsvSource({"file, mv d/f moved", "directory, mv d up; mv up/f moved; mkdir d", "link, ln d/f moved; rm d/f"})
+    void aCallByNameActsOnTheFileThatHasTheNameNow(String kind, String move) throws Exception {
+        for (ByName call : BY_NAME) {
+            String top = "names-" + kind + BY_NAME.indexOf(call);
+            assertEquals("0\n" + call.expected() + "; moved 644 old; ", run("""
+                    umask 022; mkdir -p second/%1$s/d; echo old > second/%1$s/d/f; test -f second/%1$s/d/f
+                    (cd mounted/%1$s; %2$s; echo new > d/f)
+                    (cd second/%1$s; %3$s)
+                    cd mounted/%1$s
+                    for f in $(find * -type f | sort); do printf '%%s %%s %%s; ' $f $(stat -c %%a $f) $(cat $f); done
+                    """.formatted(top, move, call.command())), call.command());
+        }
+    }
+
+    @Test
+    void aNameThatAnotherMountHasMovedAwayIsFree() throws IOException {
+        Path temporary = Files.writeString(second.resolve("part.tmp"), "one");
+        Files.move(first.resolve("part.tmp"), first.resolve("part-1"));
+        Files.writeString(temporary, "two");
+        Files.move(first.resolve("part.tmp"), first.resolve("part-2"));
+        assertFalse(Files.exists(temporary));
+        assertEquals("one", Files.readString(first.resolve("part-1")));
+        assertEquals("two", Files.readString(first.resolve("part-2")));
+    }
+
+    @Test
+    void cachedNamesComeFromListingsAndAreInvalidatedByEvents() throws IOException {
+        Files.writeString(Files.createDirectory(first.resolve("dataset")).resolve("listed"), "bytes");
+        Path deaf = scratch.resolve("cached-without-events");
+        Path watching = scratch.resolve("cached");
+        Duration hour = Duration.ofHours(1);
+        try (TestMount _ = TestMount.on(deaf, withoutEvents(client), inode("/dataset"), scratch, hour, hour);
+                TestMount _ = TestMount.on(watching, client, inode("/dataset"), scratch, hour, hour)) {
+            assertArrayEquals(new String[]{"listed"}, deaf.toFile().list());
+            assertEquals("bytes", Files.readString(watching.resolve("listed")));
+            Files.move(first.resolve("dataset/listed"), first.resolve("dataset/moved"));
+            assertTrue(Files.exists(deaf.resolve("listed")));
+            Await.until("the event to invalidate the name", () -> !Files.exists(watching.resolve("listed")));
+        }
+    }
+
+    /** As {@code tail -F} does. The new size must not extend a cached page with zeros. */
+    @Test
+    void anOpenFileShowsTheAppendedBytesWithItsNewSize() throws IOException {
+        Files.writeString(first.resolve("followed"), "one");
+        try (Descriptor reader = Descriptor.open(second.resolve("followed"), Descriptor.READ_WRITE)) {
+            assertEquals("one", reader.read());
+            Files.writeString(first.resolve("followed"), " two", StandardOpenOption.APPEND);
+            assertEquals(7, Files.size(second.resolve("followed")));
+            assertEquals("one two", reader.read());
         }
     }
 

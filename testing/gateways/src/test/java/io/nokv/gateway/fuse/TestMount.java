@@ -30,13 +30,18 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
 
     static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout)
             throws IOException {
+        return on(mountPoint, client, root, blobDirectory, timeout, Duration.ZERO);
+    }
+
+    static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout,
+            Duration nameCache) throws IOException {
         assumeMountable();
         RetryingNamespace server = new RetryingNamespace(client, timeout);
         MountContents contents = MountContents.open(server.namespace(), MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
         try {
             return new TestMount(FuseMount.mount(server, MountedNamespace.MOUNT, root, contents,
-                    Files.createDirectories(mountPoint)), contents);
+                    Files.createDirectories(mountPoint), nameCache), contents);
         } catch (IOException e) {
             contents.close();
             assumeFalse(e.getMessage().endsWith(": errno 1"), () -> "root may not mount here: " + e.getMessage());
