@@ -9,6 +9,7 @@ import io.nokv.jdbc.NokvDriver;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
@@ -104,7 +105,7 @@ final class Systems implements AutoCloseable {
                 open.push(rows);
                 PostgresAddress address = PostgresAddress
                         .parse("postgresql://postgres@127.0.0.1:" + rows.port() + "/postgres");
-                Database database = Database.inPostgres(new PostgresStore(address, null), directory.resolve(name),
+                Database database = PostgresDatabases.open(new PostgresStore(address, null), directory.resolve(name),
                         DatabaseOptions.defaults(), _ -> {});
                 open.push(database);
                 add(new NamespaceTarget(name, name, database::namespace, true));

@@ -6,8 +6,8 @@ import io.nokv.cluster.recovery.RestoreLayout;
 import io.nokv.kv.backup.BackupReader;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.DirectoryRestore;
 import java.nio.file.Path;
 import java.util.SortedMap;
 
@@ -43,7 +43,7 @@ public final class ClusterRestore {
                             + "node in \"cluster.members\"");
         }
         RestoreLayout layout = RestoreLayout.of(backup, members);
-        Database.restoreNode(directory, DatabaseOptions.of(config), engine -> layout.fill(node, engine),
+        DirectoryRestore.asNode(directory, DatabaseOptions.of(config), engine -> layout.fill(node, engine),
                 layout.identityOf(node, new SystemEntropy())::write);
         return new Share(layout.cluster(), layout.regionsOf(node).size(), layout.regions().size());
     }

@@ -9,6 +9,8 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.DirectoryRestore;
+import io.nokv.server.database.ReadOnlyDatabases;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -25,10 +27,12 @@ public final class Restore {
         Backup backup = point.backup();
         requireWhole(backups, backup);
         if (backup.hasRows()) {
-            return Database.restore(directory, options, rows(backups, point)::restore);
+            DirectoryRestore.fromRows(directory, options, rows(backups, point)::restore);
+        } else {
+            DirectoryRestore.fromFiles(directory, backup.layout(), point.version(), options,
+                    files -> backups.copyStore(backup, files, DataDirectory.ENGINE), engine -> rewind(point, engine));
         }
-        return Database.restore(directory, backup.layout(), point.version(), options,
-                files -> backups.copyStore(backup, files, DataDirectory.ENGINE), engine -> rewind(point, engine));
+        return Database.open(directory, options);
     }
 
     /** As {@link #whole}, but makes {@code directory} that of the node which {@code config} describes, with only its share of the rows. */
@@ -53,10 +57,10 @@ public final class Restore {
         Backup backup = point.backup();
         requireWhole(backups, backup);
         if (backup.hasRows()) {
-            return Database.temporary(options, _ -> {}, rows(backups, point)::restore);
+            return ReadOnlyDatabases.temporary(options, _ -> {}, rows(backups, point)::restore);
         }
         if (point.rewind() != null || backups.isRemote()) {
-            return Database.temporary(options, files -> backups.copyStore(backup, files, DataDirectory.ENGINE),
+            return ReadOnlyDatabases.temporary(options, files -> backups.copyStore(backup, files, DataDirectory.ENGINE),
                     engine -> {
                         if (DataDirectory.isOfNode(backup.layout())) {
                             ReplicaCopy.detach(engine);
@@ -64,7 +68,7 @@ public final class Restore {
                         rewind(point, engine);
                     });
         }
-        return Database.look("the backup " + backup.name(), backups.borrow(backup, DataDirectory.ENGINE),
+        return ReadOnlyDatabases.borrowed("the backup " + backup.name(), backups.borrow(backup, DataDirectory.ENGINE),
                 backup.layout(), options);
     }
 
@@ -80,7 +84,7 @@ public final class Restore {
 
     private static void requireWhole(BackupDirectory backups, Backup backup) {
         if (!backup.hasRows()) {
-            Database.checkLayout(backup.layout());
+            DirectoryRestore.checkLayout(backup.layout());
         }
         List<String> damages = backups.verify(backup);
         if (!damages.isEmpty()) {

@@ -58,8 +58,8 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.NodesPage;
-import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.SharedLayers;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.metrics.ClusterMetrics;
 import io.nokv.server.metrics.StoreMetrics;
@@ -322,10 +322,10 @@ final class NodeDatabase implements OpenDatabase {
     @Override
     public List<StatsGroup> statsGroups() {
         List<StatsGroup> groups = new ArrayList<>();
-        groups.add(Database.storeGroup(engine));
+        groups.add(SharedLayers.storeGroup(engine));
         NamespaceExecutor executor = namespace.executor().ifOpen();
         if (executor != null) {
-            groups.addAll(Database.statsGroups(executor));
+            groups.addAll(SharedLayers.statsGroups(executor));
         }
         groups.add(new StatsGroup("nokv_kv", runtime.kv()::stats));
         RaftStore store = runtime.store();
@@ -417,7 +417,8 @@ final class NodeDatabase implements OpenDatabase {
 
         @Override
         public AutoCloseable openNamespace(LongSupplier catchUp) {
-            namespace.start(Database.copiesOfNode(engine, ports, catchUp), runtime.regions()::isCutOffFromRoot, engine);
+            namespace.start(SharedLayers.copiesOfNode(engine, ports, catchUp), runtime.regions()::isCutOffFromRoot,
+                    engine);
             return namespace;
         }
 

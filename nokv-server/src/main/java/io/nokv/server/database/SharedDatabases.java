@@ -67,7 +67,7 @@ public final class SharedDatabases {
 
     /** Opens an empty database in memory, or shares the one of this name. */
     public static Lease inMemory(String name, DatabaseOptions options) {
-        return lease(IN_MEMORY, name, () -> Database.inMemory(name, options));
+        return lease(IN_MEMORY, name, () -> LocalDatabases.inMemory(name, options));
     }
 
     private static <K> Lease lease(Map<K, Shared> all, K key, Supplier<Database> opening) {

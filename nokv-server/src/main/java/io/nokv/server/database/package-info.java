@@ -1,6 +1,14 @@
 /**
- * One open database: {@link io.nokv.server.database.Database} puts store, transactions, namespace and SQL on top of each
- * other, over a directory or in memory, by one code path, and closes them in the opposite order.
+ * One open database. Start with {@link io.nokv.server.database.Database}, which holds the store, transactions, namespace and SQL, and closes them in
+ * the opposite order. {@code DatabaseBuilder} opens these layers for each kind of database:
+ *
+ * <ul>
+ * <li>{@link io.nokv.server.database.LocalDatabases}: a data directory, or memory
+ * <li>{@link io.nokv.server.database.PostgresDatabases}: a PostgreSQL store
+ * <li>{@link io.nokv.server.database.ReadOnlyDatabases}: a stopped node, a directory of an earlier release, or a backup
+ * </ul>
+ *
+ * <p>{@link io.nokv.server.database.DirectoryRestore} writes a data directory from a backup.
  *
  * <h2>The data directory</h2>
  *

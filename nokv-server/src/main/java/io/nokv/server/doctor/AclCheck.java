@@ -9,6 +9,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.ReadOnlyDatabases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ final class AclCheck {
         if (config.store().isElsewhere() || !DataDirectory.needsNoMigration(directory)) {
             return List.of();
         }
-        try (Database database = Database.openUnchanged(directory, DatabaseOptions.of(config).keepingTrash())) {
+        try (Database database = ReadOnlyDatabases.openUnchanged(directory,
+                DatabaseOptions.of(config).keepingTrash())) {
             return Stream.of(list(from -> AclReport.read(database.store(), from)),
                     BlobCheck.findings(BlobOwners.unconfirmed(database.store().latest())),
                     HistoryReport.read(database.store().latest()).findings()).flatMap(List::stream).toList();

@@ -8,6 +8,8 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.LocalDatabases;
+import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.log.EngineLog;
@@ -45,12 +47,13 @@ public final class StandaloneDatabase implements OpenDatabase {
         this.directory = server.directory();
         DatabaseOptions options = DatabaseOptions.of(config).withListener(new EngineLog(log));
         if (!config.store().isElsewhere()) {
-            this.database = Database.openForServer(directory, options);
+            this.database = LocalDatabases.openForServer(directory, options);
         } else if (config.store().active()) {
-            this.database = Database.inSharedPostgres(PostgresStore.of(config.store()), directory, options,
+            this.database = PostgresDatabases.join(PostgresStore.of(config.store()), directory, options,
                     PeerOptions.of(config, server.tls()), lost::complete);
         } else {
-            this.database = Database.inPostgres(PostgresStore.of(config.store()), directory, options, lost::complete);
+            this.database = PostgresDatabases.open(PostgresStore.of(config.store()), directory, options,
+                    lost::complete);
         }
     }
 

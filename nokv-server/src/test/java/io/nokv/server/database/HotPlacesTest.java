@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
@@ -15,9 +16,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RequestId;
-import io.nokv.fsmeta.txn.ManualClock;
-import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.thermos.HotSpots;
@@ -72,7 +72,7 @@ class HotPlacesTest {
 
     @Test
     void hotKeysAreShownByTheirDirectory() {
-        try (Database database = Database.inMemory("hot", DatabaseOptions.defaults())) {
+        try (Database database = LocalDatabases.inMemory("hot", DatabaseOptions.defaults())) {
             Mount mount = database.namespace().registerMount("payroll");
             // Longer than what is kept of a key.
             FileName name = FileName.of(SECRET + "x".repeat(150));

@@ -5,11 +5,12 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.lsm.ManifestContents;
+import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.database.Database;
+import io.nokv.server.database.DataDirectory;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -43,7 +44,7 @@ public final class ManifestCommand implements Callable<Integer> {
     @Override
     public Integer call() throws JsonProcessingException {
         where.requireDatabase();
-        ManifestContents contents = Database.manifest(where.dataDirectory());
+        ManifestContents contents = ManifestContents.read(new RealVfs(where.dataDirectory()), DataDirectory.ENGINE);
         if (json) {
             terminal.out().println(JSON.writeValueAsString(contents));
         } else {

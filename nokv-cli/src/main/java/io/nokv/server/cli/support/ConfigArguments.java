@@ -11,7 +11,9 @@ import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DataScrub;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
+import io.nokv.server.database.ReadOnlyDatabases;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -113,7 +115,7 @@ public class ConfigArguments {
         if (!isElsewhere()) {
             requireDatabase();
         }
-        return open(Database::openToRead);
+        return open(ReadOnlyDatabases::open);
     }
 
     /** Close it. */
@@ -136,7 +138,7 @@ public class ConfigArguments {
 
     private Database open(BiFunction<Path, DatabaseOptions, Database> how, DatabaseOptions options) {
         return explainingLock(() -> isElsewhere()
-                ? Database.inPostgres(PostgresStore.of(config().store()), dataDirectory(),
+                ? PostgresDatabases.open(PostgresStore.of(config().store()), dataDirectory(),
                         options, reason -> {})
                 : how.apply(dataDirectory(), options));
     }

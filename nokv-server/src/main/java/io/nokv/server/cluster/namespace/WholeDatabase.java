@@ -10,10 +10,10 @@ import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.lsm.Engine;
-import io.nokv.server.database.Database;
 import io.nokv.server.database.HotDirectory;
 import io.nokv.server.database.HotPlaces;
 import io.nokv.server.database.ServedDatabase;
+import io.nokv.server.database.SharedLayers;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.engine.NokvSqlEngine;
@@ -40,7 +40,7 @@ public final class WholeDatabase implements ServedDatabase, AutoCloseable {
         this.executor = executor;
         this.engine = engine;
         this.ports = ports;
-        this.sql = Database.openSql(namespace, ports, tempFileBytes, topology);
+        this.sql = SharedLayers.openSql(namespace, ports, tempFileBytes, topology);
     }
 
     @Override

@@ -31,6 +31,7 @@ import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
@@ -166,7 +167,8 @@ class RestoredDatabaseTest {
         Path file = Files.writeString(directory.resolve("nokv.json"), "{\"data\": \"" + path("data")
                 + "\", \"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\"}}");
         NokvConfig config = ConfigFile.find(file, directory);
-        Supplier<Database> open = () -> Database.inPostgres(PostgresStore.of(config.store()), directory.resolve("data"),
+        Supplier<Database> open = () -> PostgresDatabases.open(PostgresStore.of(config.store()),
+                directory.resolve("data"),
                 DatabaseOptions.of(config), _ -> {});
         long last;
         try (Database database = open.get()) {

@@ -44,6 +44,7 @@ import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.ReadOnlyDatabases;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.lang.reflect.InvocationTargetException;
@@ -211,7 +212,7 @@ class LostDisksTest {
     }
 
     private static List<String> names(Path node) {
-        try (Database database = Database.openToRead(node, DatabaseOptions.defaults());
+        try (Database database = ReadOnlyDatabases.open(node, DatabaseOptions.defaults());
                 NamespaceView view = database.namespace().view(0);
                 var rows = view.walk("default", Namespace.ROOT_INODE, 1)) {
             List<String> names = new ArrayList<>();

@@ -138,7 +138,7 @@ class ConversionTest {
     }
 
     private static void change(Vfs vfs, String name) {
-        try (Database database = Database.open("test", vfs, DatabaseOptions.defaults())) {
+        try (Database database = LocalDatabases.open("test", vfs, DatabaseOptions.defaults())) {
             database.namespace().apply(new Mutation.Create("second", Namespace.ROOT_INODE, FileName.of(name),
                     NewInode.file(0644)), null);
         }
@@ -182,7 +182,7 @@ class ConversionTest {
             }
             change(disk, "after");
             assertEquals("nokv 4", format(disk));
-            try (Database database = Database.open("test", disk, DatabaseOptions.defaults())) {
+            try (Database database = LocalDatabases.open("test", disk, DatabaseOptions.defaults())) {
                 assertEquals(0, database.check(finding -> {
                     throw new AssertionError(finding);
                 }).findings());

@@ -65,7 +65,7 @@ class FullDiskStartTest {
         Vfs disk = new RealVfs(data);
         List<FileName> names;
         long readVersion;
-        try (Database database = Database.open("data", full(disk), DatabaseOptions.defaults())) {
+        try (Database database = LocalDatabases.open("data", full(disk), DatabaseOptions.defaults())) {
             Namespace namespace = database.namespace();
             assertTrue(database.isEndedByFullDisk());
             readVersion = namespace.readVersion();
@@ -80,7 +80,7 @@ class FullDiskStartTest {
             }
             assertEquals(names, names(namespace, 0));
         }
-        try (Database database = Database.open("data", disk, DatabaseOptions.defaults())) {
+        try (Database database = LocalDatabases.open("data", disk, DatabaseOptions.defaults())) {
             assertTrue(database.namespace().apply(CREATE, null).version() > readVersion);
             assertEquals(names, names(database.namespace(), readVersion));
         }

@@ -93,14 +93,14 @@ class PostgresUpgradeTest {
     }
 
     private Database open(PostgresAddress address) {
-        return Database.inPostgres(new PostgresStore(address, null), directory, options(), _ -> {});
+        return PostgresDatabases.open(new PostgresStore(address, null), directory, options(), _ -> {});
     }
 
     private Database open(PostgresAddress address, boolean active) {
         PeerOptions peers = new PeerOptions(InetSocketAddress.createUnresolved("127.0.0.1", 0),
                 InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true);
         return active
-                ? Database.inSharedPostgres(new PostgresStore(address, null), directory, options(), peers, _ -> {})
+                ? PostgresDatabases.join(new PostgresStore(address, null), directory, options(), peers, _ -> {})
                 : open(address);
     }
 

@@ -134,8 +134,8 @@ class StoredRightsTest {
         PeerOptions peers = new PeerOptions(InetSocketAddress.createUnresolved("127.0.0.1", 0),
                 InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true);
         try (Database database = active
-                ? Database.inSharedPostgres(store, directory, OPTIONS, peers, _ -> {})
-                : Database.inPostgres(store, directory, OPTIONS, _ -> {})) {
+                ? PostgresDatabases.join(store, directory, OPTIONS, peers, _ -> {})
+                : PostgresDatabases.open(store, directory, OPTIONS, _ -> {})) {
             assertRights(StoredRights.recorded(fixture), user == null ? rights(database) : rights(database, user));
         }
     }

@@ -33,6 +33,7 @@ import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
 import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.testing.Await;
@@ -188,7 +189,7 @@ class StoreServerTest {
         assertEquals(2, after.readDirPlus(MOUNT, ROOT, null, 10, 0).entries().size());
         assertFalse(server.ended().isDone());
         server.close();
-        try (Database database = Database.inPostgres(new PostgresStore(PostgresAddress.parse(url), null),
+        try (Database database = PostgresDatabases.open(new PostgresStore(PostgresAddress.parse(url), null),
                 directory.resolve("fsck"), DatabaseOptions.defaults(), _ -> {})) {
             List<Object> findings = new ArrayList<>();
             database.check(findings::add);

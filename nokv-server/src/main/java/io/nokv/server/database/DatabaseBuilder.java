@@ -1,0 +1,125 @@
+package io.nokv.server.database;
+
+import io.nokv.base.error.Closer;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
+import io.nokv.base.system.ThreadScheduler;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.kv.postgres.LeasedStore;
+import io.nokv.lsm.Engine;
+import io.nokv.server.config.MemoryPlan;
+import io.nokv.server.posix.ThreadPriority;
+import io.nokv.sql.engine.NokvSqlEngine;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The steps that open the layers of a {@link Database}, from the store upwards. If a step fails, the layers that are already open are closed. */
+final class DatabaseBuilder {
+    /** The transaction layer with its storage: an engine or a PostgreSQL database. The other one is null. */
+    record Store(TxnRunner transactions, @Nullable Engine engine, @Nullable LeasedStore postgres) {
+        static Store of(KvTxnRunner local) {
+            return new Store(local, local.kv().engine(), null);
+        }
+    }
+
+    private final String shown;
+    private final Ports ports;
+    private final Closer opened;
+
+    private DatabaseBuilder(String shown, Ports ports, Closer opened) {
+        this.shown = shown;
+        this.ports = ports;
+        this.opened = opened;
+    }
+
+    /**
+     * Builds a database that has its own threads.
+     *
+     * @param shown the name of the database in messages
+     */
+    static Database build(String shown, Vfs files, Function<DatabaseBuilder, Database> steps) {
+        Closer opened = new Closer();
+        ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
+                ThreadPriority::lower);
+        opened.register(scheduler);
+        return new DatabaseBuilder(shown,
+                new Ports(new SystemClock(), new SystemEntropy(), scheduler, files, MemoryPlan.budgetOfProcess()),
+                opened).run(steps);
+    }
+
+    /** Builds a database on the caller's ports. Closing the database does not close them. */
+    static Database build(String shown, Ports ports, Function<DatabaseBuilder, Database> steps) {
+        return new DatabaseBuilder(shown, ports, new Closer()).run(steps);
+    }
+
+    private Database run(Function<DatabaseBuilder, Database> steps) {
+        try {
+            return steps.apply(this);
+        } catch (RuntimeException | Error e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    String shown() {
+        return shown;
+    }
+
+    Ports ports() {
+        return ports;
+    }
+
+    /** Returns {@code resource}, and closes it with the database, after everything that is opened later. */
+    <T extends AutoCloseable> T own(T resource) {
+        opened.register(resource);
+        return resource;
+    }
+
+    /**
+     * Opens the engine in a directory of the file system, and its transaction layer.
+     *
+     * @throws NokvException LOCKED if another process has it open
+     */
+    KvTxnRunner openEngine(String directory, DatabaseOptions options) {
+        try {
+            return own(KvTxnRunner.open(directory, options.engine(), options.transactions(), ports));
+        } catch (NokvException e) {
+            if (e.code() == FailureCode.LOCKED) {
+                throw new NokvException(FailureCode.LOCKED, "the database in " + shown
+                        + " is open in another process; stop that process, or connect to its server "
+                        + "(jdbc:nokv://HOST:PORT)", e);
+            }
+            throw e;
+        }
+    }
+
+    /** Opens the namespace and SQL on a store, without column files. */
+    Database serve(Store store, DatabaseOptions options) {
+        return serve(store, options, 0, executor -> executor);
+    }
+
+    /**
+     * Opens the namespace and SQL on a store. A database without mounts gets the configured one.
+     *
+     * @param columnFileBytes the limit of the column files; 0 for none
+     * @param forClients returns the namespace that clients call
+     */
+    Database serve(Store store, DatabaseOptions options, long columnFileBytes,
+            Function<NamespaceExecutor, LocalNamespace> forClients) {
+        NamespaceExecutor executor = own(NamespaceExecutor.start(store.transactions, ports,
+                options.namespace().withColumnFileBytes(columnFileBytes)));
+        LocalNamespace served = forClients.apply(executor);
+        if (executor.mountNames().isEmpty()) {
+            executor.registerMount(options.mount());
+        }
+        NokvSqlEngine sql = own(SharedLayers.openSql(served, ports, options.tempFileBytes(), null));
+        return new Database(shown, ports, opened, store, executor, served, sql);
+    }
+}

@@ -1,0 +1,95 @@
+package io.nokv.server.database;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.lsm.Engine;
+import io.nokv.lsm.vfs.RealVfs;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The opener of databases that the caller only reads: stopped nodes, directories of earlier releases, and backups. Writes do not reach such a source. */
+public final class ReadOnlyDatabases {
+    private ReadOnlyDatabases() {}
+
+    /**
+     * Opens a copy of a stopped node's data. The directory of a single server is opened in place, as by {@link Database#open(Path, DatabaseOptions)}.
+     *
+     * @throws NokvException LOCKED if the node or server is running
+     */
+    public static Database open(Path directory, DatabaseOptions options) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        RealVfs files = new RealVfs(absolute);
+        if (!DataDirectory.isNode(files)) {
+            return LocalDatabases.open(absolute, options);
+        }
+        return DatabaseBuilder.build(absolute.toString(), files, builder -> {
+            StoppedNode node = builder.own(StoppedNode.copy(builder.ports(), options.engine()));
+            KvTxnRunner store = builder.openEngine(StoppedNode.COPY, options);
+            Database database = builder.serve(DatabaseBuilder.Store.of(store), options);
+            database.copyWith(new StoreCopy.Source(store.kv().engine(), builder.ports(), files, StoppedNode.COPY,
+                    DataDirectory.layout(false), () -> backupVersion(node))::copy);
+            return database;
+        });
+    }
+
+    private static long backupVersion(StoppedNode node) {
+        Timestamp version = node.version();
+        if (version == null) {
+            throw NokvException.invalid(StoppedNode.NO_VERSION + "; back up a running node with --addr");
+        }
+        // The node may have lagged, so it need not have the latest version.
+        return version.equals(Timestamp.MAX) ? 0 : version.value();
+    }
+
+    /** Opens a directory like {@link #open}, but keeps the format of an earlier release: its conversion stays in memory. */
+    public static Database openUnchanged(Path directory, DatabaseOptions options) {
+        RealVfs real = new RealVfs(directory.toAbsolutePath().normalize());
+        if (DataDirectory.isNode(real) || !DataDirectory.isOlder(real)) {
+            return open(directory, options);
+        }
+        AutoCloseable lock = real.lock(DataDirectory.ENGINE + "/LOCK");
+        Map<String, String> files = new HashMap<>(Map.of(DataDirectory.FORMAT_FILE, DataDirectory.FORMAT_FILE));
+        real.list(DataDirectory.ENGINE).stream().filter(name -> !name.equals("LOCK"))
+                .map(name -> DataDirectory.ENGINE + "/" + name).forEach(path -> files.put(path, path));
+        return DatabaseBuilder.build(directory.toString(), new BorrowedFiles(real, files), builder -> {
+            builder.own(lock);
+            return LocalDatabases.open(builder, options.withEngine(DatabaseOptions.toLook(options.engine())));
+        });
+    }
+
+    /**
+     * Opens the files of an engine where they are stored.
+     *
+     * @param layout the layout of the data directory that the files come from
+     */
+    public static Database borrowed(String shown, BorrowedFiles files, String layout, DatabaseOptions options) {
+        DatabaseOptions reading = new DatabaseOptions(DatabaseOptions.toLook(options.engine()), options.transactions(),
+                Long.MAX_VALUE, options.mount(), options.tempFileBytes());
+        return DatabaseBuilder.build(shown, files, builder -> {
+            if (DataDirectory.isOfNode(layout)) {
+                StoppedNode.detach(DataDirectory.ENGINE, reading.engine(), builder.ports());
+            }
+            return serve(builder, reading);
+        });
+    }
+
+    /** Opens a database in a temporary directory that closing deletes. {@code store} writes its files, and then {@code rows} writes its rows. */
+    public static Database temporary(DatabaseOptions options, Consumer<Vfs> store, Consumer<Engine> rows) {
+        TemporaryDirectory directory = new TemporaryDirectory();
+        RealVfs files = new RealVfs(directory.path());
+        return DatabaseBuilder.build(directory.path().toString(), files, builder -> {
+            builder.own(directory);
+            store.accept(files);
+            DirectoryRestore.writeRows(files, options, rows);
+            return serve(builder, options.keepingTrash());
+        });
+    }
+
+    private static Database serve(DatabaseBuilder builder, DatabaseOptions options) {
+        return builder.serve(DatabaseBuilder.Store.of(builder.openEngine(DataDirectory.ENGINE, options)), options);
+    }
+}
