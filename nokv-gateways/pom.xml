@@ -8,7 +8,7 @@
     <version>0.4.0</version>
   </parent>
   <artifactId>nokv-gateways</artifactId>
-  <description>The S3 gateway and the FUSE file system. Their tests are in testing/gateways.</description>
+  <description>The S3 gateway and the FUSE file system. The tests that need a server are in testing/gateways.</description>
 
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-client</artifactId></dependency>
@@ -16,4 +16,15 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Dependencies of the tests; the launcher builds without them. -->
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,8 +1,5 @@
 package io.nokv.content;
 
-import static io.nokv.content.ContentDatabase.blobSizes;
-import static io.nokv.content.ContentDatabase.content;
-import static io.nokv.content.ContentDatabase.createFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,11 +8,13 @@ import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +22,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +47,22 @@ class StorageCommandsTest {
             assertTrue(row.next());
             return String.join("|", row.getString(2), row.getString(3), row.getString(4), row.getString(5));
         }
+    }
+
+    private static long createFile(MountContents files, String path, byte[] bytes) throws IOException {
+        long inode = files.namespace().apply(
+                Change.create(MOUNT, EntryPath.of(path), NewInode.file(0644)).creatingParents(NewInode.directory(0755)),
+                null).entry().inode();
+        try (StagedContent staged = files.stage(0)) {
+            staged.write(bytes);
+            files.namespace().transact(MountContents.replace(MOUNT, inode, staged.finish()), null);
+            staged.committed();
+        }
+        return inode;
+    }
+
+    private static Content content(MountContents files, long inode) {
+        return files.page(inode, 0, Long.MAX_VALUE, 0).content();
     }
 
     @Test
@@ -86,7 +102,9 @@ class StorageCommandsTest {
             assertTrue(nokv("blobs", "check").expect(0).out()
                     .contains("files: 1 (0 without checksums); blobs: 2 (1 released); problems: 0"));
             assertTrue(nokv("blobs", "collect").expect(0).out().matches("(?s).*default +1\n"));
-            assertEquals(1, blobSizes(files).size());
+            List<Long> blobSizes = new ArrayList<>();
+            files.stores().require().list((_, bytes) -> blobSizes.add(bytes));
+            assertEquals(1, blobSizes.size());
 
             // An export keeps the place of the checksums.
             Content content = content(files, inode);

@@ -1,7 +1,9 @@
 package io.nokv.content;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.base.port.Ports;
 import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
@@ -14,27 +16,23 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.exec.NamespaceExecutor;
-import io.nokv.server.database.Database;
-import io.nokv.server.database.DatabaseOptions;
-import io.nokv.testing.Await;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.kv.KvOptions;
+import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MemVfs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A database in this process without a retention window, and the file operations of the content tests. */
+/** A namespace in memory with a manual clock and no retention window, and the file operations of the content tests. */
 final class ContentDatabase implements AutoCloseable {
-    private final Database database;
+    private final NamespaceUnderTest database = NamespaceUnderTest.open(
+            ports -> KvTxnRunner.open("data", EngineOptions.defaults(), KvOptions.defaults().withRetentionMillis(0),
+                    new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new MemVfs())));
     private int mounts;
-
-    ContentDatabase(Path directory) {
-        DatabaseOptions defaults = DatabaseOptions.defaults();
-        database = Database.open(directory.resolve("data"), new DatabaseOptions(defaults.engine(),
-                defaults.transactions().withRetentionMillis(0), defaults.trashMillis(), "default"));
-    }
 
     Namespace namespace() {
         return database.namespace();
@@ -116,15 +114,16 @@ final class ContentDatabase implements AutoCloseable {
 
     /** Moves the blobs that no readable version refers to into the release queue. */
     void release() {
-        ((NamespaceExecutor) database.namespace()).collectBlobs();
+        database.awaitBackground();
+        database.clock.passMillis(1);
+        database.namespace().collectBlobs();
     }
 
-    void awaitBlobs(MountContents files, long count) throws IOException {
-        Await.until(count + " blobs to be left", () -> {
-            release();
-            files.collect();
-            return blobSizes(files).size() == count;
-        });
+    /** Deletes the blobs that no readable version refers to, and checks how many are left. */
+    void assertBlobsLeft(MountContents files, long count) throws IOException {
+        release();
+        files.collect();
+        assertEquals(count, blobSizes(files).size());
     }
 
     @Override

@@ -18,7 +18,6 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,12 +30,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A blob directory that the mount does not record, as the examples of the releases used it. */
-@Tag(Tier.INTEGRATION)
 class BlobDirectoryTest {
     private static ContentDatabase database;
 
@@ -45,8 +42,8 @@ class BlobDirectoryTest {
     private MountContents files;
 
     @BeforeAll
-    static void open(@TempDir Path data) {
-        database = new ContentDatabase(data);
+    static void open() {
+        database = new ContentDatabase();
     }
 
     @AfterAll
@@ -80,16 +77,16 @@ class BlobDirectoryTest {
         write(files, overwritten, 0, "two".getBytes(UTF_8));
         write(files, overwritten, 0, "six".getBytes(UTF_8));
         namespace.apply(Change.removeSubtree(files.mount(), EntryPath.of("/bucket")), null);
-        database.awaitBlobs(files, 3);
+        database.assertBlobsLeft(files, 3);
         assertEquals("one", text(files, overwritten, version));
 
         namespace.retireSnapshot(files.mount(), Namespace.ROOT_INODE, version);
-        database.awaitBlobs(files, 2);
+        database.assertBlobsLeft(files, 2);
         assertEquals("trashed", text(files, trashed, 0));
         assertEquals("six", text(files, overwritten, 0));
 
         namespace.apply(Change.unlink(files.mount(), EntryPath.of("/file")), null);
-        database.awaitBlobs(files, 1);
+        database.assertBlobsLeft(files, 1);
         assertEquals(List.of(), namespace.contents().released(files.mount(), null, 10));
     }
 
@@ -101,7 +98,7 @@ class BlobDirectoryTest {
             unconfirmed.write("kept".getBytes(UTF_8));
             inode = createFile(files, "/file", unconfirmed.finish());
         }
-        database.awaitBlobs(files, 1);
+        database.assertBlobsLeft(files, 1);
         assertEquals("kept", text(files, inode, 0));
     }
 
@@ -187,7 +184,7 @@ class BlobDirectoryTest {
         assertThrows(MissingBytesException.class, () -> files.readAll(escape.inode(), 0));
 
         change(files, object.inode(), new ContentChange.Truncate(0));
-        database.awaitBlobs(files, 3);
+        database.assertBlobsLeft(files, 3);
         assertEquals("object", text(files, object.inode(), before));
     }
 

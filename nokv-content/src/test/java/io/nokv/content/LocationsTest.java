@@ -45,8 +45,8 @@ class LocationsTest {
     private MountContents files;
 
     @BeforeAll
-    static void open(@TempDir Path data) {
-        database = new ContentDatabase(data);
+    static void open() {
+        database = new ContentDatabase();
     }
 
     @AfterAll
@@ -173,6 +173,8 @@ class LocationsTest {
     void noFileOutsideThePrefixesIsRead() throws IOException {
         Path outside = Files.writeString(Files.createDirectory(directory.resolve("database")).resolve("x"), "out");
         Path inside = Files.writeString(allowed.resolve("a b%"), "own");
+        // A file may not be newer than its entry, whose times come from the manual clock.
+        Files.setLastModifiedTime(inside, FileTime.fromMillis(0));
         Files.createSymbolicLink(allowed.resolve("file"), outside);
         Files.createSymbolicLink(allowed.resolve("directory"), directory.resolve("database"));
         Files.createSymbolicLink(allowed.resolve("alias"), inside);

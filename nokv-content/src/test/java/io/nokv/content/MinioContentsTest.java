@@ -46,7 +46,7 @@ class MinioContentsTest {
     @BeforeAll
     static void start(@TempDir Path directory) {
         minio = Minio.start(directory);
-        database = new ContentDatabase(directory);
+        database = new ContentDatabase();
         clients = S3Clients.open(keys().withEndpoint(minio.endpoint()).withRegion(Minio.REGION));
         s3 = clients.client();
     }
@@ -102,7 +102,7 @@ class MinioContentsTest {
             }
 
             files.namespace().apply(Change.unlink(files.mount(), EntryPath.of("/large")), null);
-            database.awaitBlobs(files, 1);
+            database.assertBlobsLeft(files, 1);
         }
     }
 

@@ -15,8 +15,6 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.testing.Await;
-import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +24,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The check and the collection of a store that the mount records. */
-@Tag(Tier.INTEGRATION)
 class BlobCheckTest {
     private static ContentDatabase database;
 
@@ -41,8 +37,8 @@ class BlobCheckTest {
     private MountContents files;
 
     @BeforeAll
-    static void open(@TempDir Path data) {
-        database = new ContentDatabase(data);
+    static void open() {
+        database = new ContentDatabase();
     }
 
     @AfterAll
@@ -86,10 +82,8 @@ class BlobCheckTest {
             createFile(files, "/deleted", new byte[10]);
             namespace.apply(Change.unlink(files.mount(), EntryPath.of("/deleted")), null);
             assertEquals(List.of(), findings(true));
-            Await.until("the deleted file's blob to be released", () -> {
-                database.release();
-                return new BlobCheck(files, true, _ -> {}).run(false).releasedBlobs() == 1;
-            });
+            database.release();
+            assertEquals(1, new BlobCheck(files, true, _ -> {}).run(false).releasedBlobs());
             assertEquals(List.of(), findings(true));
 
             createFile(files, "/held", new byte[10]);

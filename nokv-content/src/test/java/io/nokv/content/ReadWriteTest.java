@@ -52,7 +52,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads and writes on a directory that the mount records. */
-@Tag(Tier.INTEGRATION)
 class ReadWriteTest {
     private static ContentDatabase database;
 
@@ -61,8 +60,8 @@ class ReadWriteTest {
     private MountContents files;
 
     @BeforeAll
-    static void open(@TempDir Path data) {
-        database = new ContentDatabase(data);
+    static void open() {
+        database = new ContentDatabase();
     }
 
     @AfterAll
@@ -228,6 +227,7 @@ class ReadWriteTest {
     }
 
     @ParameterizedTest
+    @Tag(Tier.INTEGRATION)
     @ValueSource(ints = {8, 32})
     void aFileThatIsOverwrittenInPiecesKeepsLessThanTwiceItsSize(int pieces) throws IOException {
         int size = 1 << 20;
@@ -259,6 +259,7 @@ class ReadWriteTest {
     }
 
     @Test
+    @Tag(Tier.INTEGRATION)
     void eachSyncIsVisibleAndManyAreMergedAfterTheClose() throws IOException {
         long inode = createFile(files, "/log", MountContents.EMPTY);
         try (FileAppender out = files.append(inode)) {
@@ -268,7 +269,11 @@ class ReadWriteTest {
                 assertEquals("x".repeat(i), text(files, inode, 0));
             }
         }
-        database.awaitBlobs(files, 1);
+        Await.until("the merged blobs to be deleted", () -> {
+            database.release();
+            files.collect();
+            return blobSizes(files).size() == 1;
+        });
         assertEquals("x".repeat(40), text(files, inode, 0));
     }
 
@@ -299,7 +304,7 @@ class ReadWriteTest {
         files.namespace().apply(Change.unlink(files.mount(), EntryPath.of("/file")), null);
         assertEquals(Reason.NOT_FOUND, assertThrows(NamespaceException.class, orphaned::sync).reason());
         assertThrows(IOException.class, orphaned::close);
-        database.awaitBlobs(files, 0);
+        database.assertBlobsLeft(files, 0);
     }
 
     @Test
