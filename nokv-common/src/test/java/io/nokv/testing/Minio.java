@@ -3,8 +3,6 @@ package io.nokv.testing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,27 +14,23 @@ public final class Minio implements AutoCloseable {
     public static final String SECRET_KEY = "nokv-test-secret";
     public static final String REGION = "us-east-1";
 
-    private final ProcessBuilder command;
     private final URI endpoint;
-    private final Path log;
-    private Process process;
+    private final ChildProcess process;
 
     private Minio(Path directory, Map<String, String> settings) throws IOException {
         Path program = SourceTree.resolve(".nokv-build/minio/bin/minio");
         Tools.require("minio", Files.isExecutable(program));
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = URI.create("http://127.0.0.1:" + free.getLocalPort());
-        }
+        endpoint = URI.create("http://127.0.0.1:" + HeldPorts.reserve());
         Path data = Files.createDirectories(directory.resolve("minio-data"));
-        log = directory.resolve("minio.log");
-        command = new ProcessBuilder(program.toString(), "server", "--quiet", "--address", endpoint.getAuthority(),
-                "--certs-dir", directory.resolve("minio-certs").toString(), data.toString())
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        ProcessBuilder command = new ProcessBuilder(program.toString(), "server", "--quiet", "--address",
+                endpoint.getAuthority(),
+                "--certs-dir", directory.resolve("minio-certs").toString(), data.toString());
         // MINIO_CI_CD lets the data be on the root disk.
         command.environment().putAll(Map.of("MINIO_ROOT_USER", ACCESS_KEY, "MINIO_ROOT_PASSWORD", SECRET_KEY,
                 "MINIO_BROWSER", "off", "MINIO_UPDATE", "off", "MINIO_CI_CD", "on", "HOME", directory.toString()));
         command.environment().putAll(settings);
-        process = launch();
+        process = new ChildProcess(command, directory.resolve("minio.log"));
+        awaitReady();
     }
 
     /** Starts a server that keeps its files below {@code directory}, and waits until it is ready. */
@@ -53,16 +47,13 @@ public final class Minio implements AutoCloseable {
         }
     }
 
-    private Process launch() throws IOException {
-        Process started = command.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
+    private void awaitReady() throws IOException {
         Await.until("MinIO is ready", () -> {
-            if (!started.isAlive()) {
-                throw new IOException("MinIO ended: " + Files.readString(log));
+            if (!process.isAlive()) {
+                throw new IOException("MinIO ended: " + process.errors());
             }
             return isReady();
         });
-        return started;
     }
 
     private boolean isReady() {
@@ -92,8 +83,8 @@ public final class Minio implements AutoCloseable {
 
     /** Kills the server if it runs, and starts it again with the same data and port. */
     public void restart() throws IOException {
-        close();
-        process = launch();
+        process.restart();
+        awaitReady();
     }
 
     @Override
@@ -103,6 +94,6 @@ public final class Minio implements AutoCloseable {
 
     /** Kills the server. Idempotent. */
     public void kill() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 }

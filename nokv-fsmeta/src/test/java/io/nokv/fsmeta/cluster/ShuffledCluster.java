@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileType;
@@ -10,11 +9,11 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.NodeProcesses;
+import io.nokv.testing.ReadyLine;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Three {@code nokv server} processes and a {@link RegionShuffler}, for running the suites of a single server on a spread mount. The caller's class
@@ -34,9 +32,7 @@ public final class ShuffledCluster implements AutoCloseable {
 
     private static final int MAX_PAUSE_MILLIS = 1_000;
 
-    /** Bound without listening, which reserves each node's port and lets the node bind it. */
-    private final List<Socket> reserved = new ArrayList<>();
-    private final List<Process> processes = new ArrayList<>();
+    private final List<ChildProcess> processes = new ArrayList<>();
     private final List<String> readyLines = new ArrayList<>();
     private final long seed = Long.getLong("nokv.seed", new SecureRandom().nextLong() >>> 16);
     private RegionShuffler shuffler;
@@ -47,7 +43,7 @@ public final class ShuffledCluster implements AutoCloseable {
     /** Starts the nodes and waits until each serves. Their data and logs are stored in {@code directory}. */
     public ShuffledCluster(Path directory) throws IOException {
         try {
-            start(Files.createDirectories(directory));
+            start(directory);
         } catch (IOException | RuntimeException | Error e) {
             close();
             throw e;
@@ -68,37 +64,16 @@ public final class ShuffledCluster implements AutoCloseable {
     }
 
     private void start(Path directory) throws IOException {
+        NodeProcesses cluster = NodeProcesses.start(directory, NODES, List.of(), Jvm.nokv()::command);
+        stop = cluster::close;
+        processes.addAll(cluster.nodes());
         for (int node = 0; node < NODES; node++) {
-            reserved.add(new Socket());
-            reserved.getLast().setReuseAddress(true);
-            reserved.getLast().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        }
-        List<String> addresses = reserved.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
-        for (int id = 1; id <= NODES; id++) {
-            Path config = Files.writeString(directory.resolve("n" + id + ".json"),
-                    """
-                            {"data": "%s", "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0}, "grpc": {"port": 0},
-                             "cluster": {"node": %d, "members": {"1": "%s", "2": "%s", "3": "%s"}}}
-                            """
-                            .formatted(directory.resolve("n" + id), id, addresses.get(0), addresses.get(1),
-                                    addresses.get(2)));
-            processes.add(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
-                    "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
-                    "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
-                    "io.nokv.server.cli.Main", "server", "--config", config.toString())
-                    .redirectError(directory.resolve("n" + id + ".log").toFile()).start());
-        }
-        for (int node = 0; node < NODES; node++) {
-            String line = processes.get(node).inputReader(UTF_8).readLine();
-            assertTrue(line != null && line.startsWith("ready "),
-                    Files.readString(directory.resolve("n" + (node + 1) + ".log")));
-            readyLines.add(line);
+            readyLines.add(processes.get(node).readyLine());
             try (NamespaceClient client = connect(node)) {
                 Await.until("node " + (node + 1) + " to serve", () -> serves(client));
             }
         }
-        shuffler = new RegionShuffler(addresses, grpcAddresses(), List.of(), MAX_PAUSE_MILLIS, seed);
+        shuffler = new RegionShuffler(cluster.addresses(), grpcAddresses(), List.of(), MAX_PAUSE_MILLIS, seed);
     }
 
     private static boolean serves(Namespace node) {
@@ -114,8 +89,7 @@ public final class ShuffledCluster implements AutoCloseable {
 
     /** Returns HOST:PORT of a node, counted from 0, for the protocol "jdbc" or "grpc". */
     public String address(int node, String protocol) {
-        return Stream.of(readyLines.get(node).split(" ", -1)).filter(word -> word.startsWith(protocol + "="))
-                .findFirst().orElseThrow().substring(protocol.length() + 1);
+        return new ReadyLine(readyLines.get(node)).address(protocol);
     }
 
     private String grpcAddresses() {
@@ -171,17 +145,13 @@ public final class ShuffledCluster implements AutoCloseable {
         try {
             if (isShuffling) {
                 System.out.println("regions, with seed " + seed + ": " + shuffler.end());
-                assertTrue(processes.stream().allMatch(Process::isAlive), "a node has died");
+                assertTrue(processes.stream().allMatch(ChildProcess::isAlive), "a node has died");
             }
         } finally {
             if (shuffler != null) {
                 shuffler.close();
             }
             stop.run();
-            processes.forEach(process -> process.destroyForcibly().onExit().join());
-            for (Socket socket : reserved) {
-                socket.close();
-            }
         }
     }
 }

@@ -5,12 +5,11 @@ import io.nokv.base.error.NokvException;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.testing.Await;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -34,7 +33,6 @@ import java.util.stream.Stream;
  */
 public final class InstalledPostgres implements AutoCloseable {
     private static final String DRIVER = "org.postgresql.Driver";
-    private static final int MOST_ATTEMPTS = 10;
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static final String EMPTY_STORE = """
             DELETE FROM nokv.rows; DELETE FROM nokv.past; DELETE FROM nokv.leftovers; DELETE FROM nokv.changes;
@@ -65,17 +63,8 @@ public final class InstalledPostgres implements AutoCloseable {
             run("pg_basebackup", "-D", data, "-h", "127.0.0.1", "-p", Integer.toString(primary.port), "-U", "postgres",
                     "--write-recovery-conf", "--checkpoint=fast", "--no-sync", "--no-manifest");
         }
-        for (int attempt = 1; !startsAt(freePort()); attempt++) {
-            // Somebody else took the port a moment before.
-            if (attempt == MOST_ATTEMPTS) {
-                throw ended();
-            }
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
+        if (!startsAt(HeldPorts.reserve())) {
+            throw ended();
         }
     }
 

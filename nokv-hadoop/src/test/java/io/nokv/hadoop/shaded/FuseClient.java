@@ -2,6 +2,7 @@ package io.nokv.hadoop.shaded;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.nokv.testing.ChildProcess;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,14 +12,13 @@ import java.util.Map;
 /** A process of {@code nokv fuse}, and the system calls on its mount point. */
 final class FuseClient implements FileClient, AutoCloseable {
     private final Path mountPoint;
-    private final NokvProcess process;
+    private final ChildProcess process;
     private Path file;
     private FileOutputStream out;
 
     FuseClient(SecureCluster cluster, String user, Map<String, String> environment) throws IOException {
         mountPoint = Files.createDirectory(cluster.file("mounted"));
-        process = new NokvProcess(cluster.file("fuse.log"), environment,
-                cluster.commandOf(user, "fuse", mountPoint.toString(), "--mount", "default"));
+        process = cluster.startGateway(user, environment, "fuse", mountPoint.toString(), "--mount", "default");
     }
 
     void awaitMount() throws IOException {

@@ -3,6 +3,7 @@ package io.nokv.hadoop.shaded;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.testing.ChildProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -29,7 +30,7 @@ final class GatewayClient implements FileClient, AutoCloseable {
 
     private final AwsBasicCredentials key;
     private final TrustManagerFactory trust;
-    private final NokvProcess process;
+    private final ChildProcess process;
     private final List<CompletedPart> parts = new ArrayList<>();
     private S3Client client;
     private String name;
@@ -50,10 +51,10 @@ final class GatewayClient implements FileClient, AutoCloseable {
         }
         trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(authorities);
-        process = new NokvProcess(cluster.file("s3.log"), environment,
-                cluster.commandOf(gatewayUser, "s3", "--mount", "default", "--key-file", keyFile.toString(), "--port",
-                        "0", "--tls-cert", cluster.file("node.crt").toString(), "--tls-key",
-                        cluster.file("node.key").toString()));
+        process = cluster.startGateway(gatewayUser, environment, "s3", "--mount", "default", "--key-file",
+                keyFile.toString(), "--port",
+                "0", "--tls-cert", cluster.file("node.crt").toString(), "--tls-key",
+                cluster.file("node.key").toString());
     }
 
     void connect() throws IOException {

@@ -8,6 +8,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.TestWorld;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -74,9 +75,7 @@ class EngineKillTest {
     /** Fills {@code acknowledged} with what the process told before it died. */
     private void writeAndKill(long batches, long[] acknowledged) throws Exception {
         Path errors = directory.resolve("errors.txt");
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp",
-                System.getProperty("java.class.path"), WritingProcess.class.getName(), directory.toString())
+        Process process = Jvm.of(WritingProcess.class).with("-Xmx128m").command(directory.toString())
                 .redirectError(Redirect.to(errors.toFile())).start();
         try (BufferedReader told = new BufferedReader(
                 new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.engine.SqlUnderTest;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -67,12 +67,8 @@ final class TimeZonesTest {
     @Test
     void soDoesTheStockDriver() throws IOException, InterruptedException {
         String id = "America/New_York";
-        Process child = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=" + id, "-cp",
-                System.getProperty("java.class.path"), ZoneChecks.class.getName(),
-                Integer.toString(endpoint.address().getPort())).redirectErrorStream(true).start();
-        String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, child.waitFor(), said);
+        String said = ChildProcess.run(Jvm.of(ZoneChecks.class).with("-Duser.timezone=" + id)
+                .command(Integer.toString(endpoint.address().getPort())));
         assertEquals("checked " + id, said.strip());
     }
 

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Await;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tools;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KubernetesApiServer implements AutoCloseable {
     private final Path directory;
-    private final int port = freePort();
-    private final String etcdUrl = "http://127.0.0.1:" + freePort();
+    private final int port = HeldPorts.reserve();
+    private final String etcdUrl = "http://127.0.0.1:" + HeldPorts.reserve();
     private final List<Path> signingKeys = new ArrayList<>();
     private @Nullable Process etcd;
     private @Nullable Process apiServer;
@@ -54,12 +53,6 @@ public final class KubernetesApiServer implements AutoCloseable {
         return Programs.installed("kubernetes/bin/" + name);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
-    }
-
     private void writeCredentials() throws IOException {
         String token = UUID.randomUUID().toString();
         Files.writeString(directory.resolve("users.csv"), token + ",admin,admin,system:masters\n");
@@ -74,7 +67,7 @@ public final class KubernetesApiServer implements AutoCloseable {
     }
 
     private void startEtcd() throws IOException {
-        String peerUrl = "http://127.0.0.1:" + freePort();
+        String peerUrl = "http://127.0.0.1:" + HeldPorts.reserve();
         etcd = launch("etcd", List.of("--data-dir=" + directory.resolve("etcd"), "--unsafe-no-fsync",
                 "--listen-client-urls=" + etcdUrl, "--advertise-client-urls=" + etcdUrl,
                 "--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl,

@@ -1,9 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import static io.nokv.gateway.SecuredServer.MOUNT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +20,8 @@ import io.nokv.gateway.SecuredServer;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Minio;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -33,7 +33,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +50,11 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 /** {@code nokv s3}, {@code nokv fuse} and the entry points of the released examples, as processes. */
 @Tag(Tier.SLOW)
 class GatewayCommandsTest {
-    private static final String MAIN = "io.nokv.server.cli.Main";
     private static final String EXAMPLES = SourceTree.resolve("examples/src/main/java/io/nokv/examples") + "/";
 
     @TempDir
     Path scratch;
-    private final Deque<Process> processes = new ArrayDeque<>();
+    private final Deque<ChildProcess> processes = new ArrayDeque<>();
 
     @BeforeEach
     void assumeMountable() {
@@ -66,27 +64,18 @@ class GatewayCommandsTest {
     @AfterEach
     void stopAll() {
         while (!processes.isEmpty()) {
-            Process process = processes.pop();
-            process.destroy();
-            process.onExit().join();
+            processes.pop().terminate();
         }
     }
 
     /** Starts a Java program, and returns its first line. */
-    private String start(Map<String, String> environment, List<String> common, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(arguments));
-        command.addAll(common);
-        Path log = Files.createTempFile(scratch, "log", "");
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());
-        builder.environment().putAll(environment);
-        processes.push(builder.start());
-        String line = processes.getFirst().inputReader(UTF_8).readLine();
-        assertNotNull(line, Files.readString(log));
-        return line;
+    private String start(Map<String, String> environment, List<String> common, Jvm program, String... arguments)
+            throws IOException {
+        ProcessBuilder command = program.command(arguments);
+        command.command().addAll(common);
+        command.environment().putAll(environment);
+        processes.push(new ChildProcess(command, Files.createTempFile(scratch, "log", "")));
+        return processes.getFirst().awaitLine("");
     }
 
     private static String get(S3Client s3, String key) {
@@ -132,16 +121,19 @@ class GatewayCommandsTest {
             Path mounted = Files.createDirectory(scratch.resolve("mounted"));
             Path readOnly = Files.createDirectory(scratch.resolve("read-only"));
             try {
-                String line = start(minio.environment(), server.arguments("gateway"), MAIN, "s3", "--addr", addresses,
+                String line = start(minio.environment(), server.arguments("gateway"), Jvm.nokv(), "s3", "--addr",
+                        addresses,
                         "--port", "0", "--key-file", server.keyFile().toString(), "--tls-cert",
                         SecuredServer.TLS.resolve("server.crt").toString(), "--tls-key",
                         SecuredServer.TLS.resolve("server.key").toString());
                 S3Client s3 = SecuredServer.s3(line.substring(line.indexOf("https://")), server.createKey("ada"));
                 assertEquals("mounted on " + readOnly + " (read-only)", start(minio.environment(),
-                        server.arguments("reader"), MAIN, "fuse", readOnly.toString(), "--addr", addresses, "--path",
+                        server.arguments("reader"), Jvm.nokv(), "fuse", readOnly.toString(), "--addr", addresses,
+                        "--path",
                         "/data"));
-                assertEquals("mounted on " + mounted, start(minio.environment(), server.arguments("ada"), MAIN, "fuse",
-                        mounted.toString(), "--addr", addresses, "--path", "/data"));
+                assertEquals("mounted on " + mounted,
+                        start(minio.environment(), server.arguments("ada"), Jvm.nokv(), "fuse",
+                                mounted.toString(), "--addr", addresses, "--path", "/data"));
 
                 s3.putObject(put -> put.bucket("data").key("object"), RequestBody.fromString("through S3"));
                 Files.writeString(mounted.resolve("file"), "through FUSE");
@@ -160,9 +152,7 @@ class GatewayCommandsTest {
 
                 Descriptor open = Descriptor.open(mounted.resolve("file"), Descriptor.READ_WRITE | Descriptor.APPEND);
                 open.write(", before SIGTERM");
-                Process fuse = processes.pop();
-                fuse.destroy();
-                assertEquals(143, fuse.waitFor());
+                assertEquals(143, processes.pop().terminate());
                 open.call("close");
                 assertEquals("through FUSE, before SIGTERM", get(s3, "file"));
                 assertEquals(List.of(), List.of(mounted.toFile().list()));
@@ -180,9 +170,9 @@ class GatewayCommandsTest {
             String blobs = scratch.resolve("blobs").toString();
             try {
                 String line = start(Map.of("S3_ACCESS_KEY", "demo", "S3_SECRET_KEY", "change-me"), List.of(),
-                        EXAMPLES + "s3/S3Gateway.java", "127.0.0.1",
+                        Jvm.of(EXAMPLES + "s3/S3Gateway.java"), "127.0.0.1",
                         Integer.toString(HostPort.parse(server.grpcAddress()).port()), MOUNT, blobs, "0");
-                start(Map.of(), List.of(), EXAMPLES + "fuse/Fuse.java", mounted.toString(), blobs,
+                start(Map.of(), List.of(), Jvm.of(EXAMPLES + "fuse/Fuse.java"), mounted.toString(), blobs,
                         server.grpcAddress());
                 Files.writeString(Files.createDirectory(mounted.resolve("data")).resolve("file"), "shared");
                 assertEquals("shared", get(SecuredServer.s3(line.substring(line.indexOf("http://")),

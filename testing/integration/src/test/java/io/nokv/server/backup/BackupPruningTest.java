@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cluster.ClusterNode;
-import io.nokv.server.cluster.HeldPorts;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 final class FullOutputTest {
     private static ProcessBuilder help() {
-        return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp",
-                System.getProperty("java.class.path"), Main.class.getName(), "sql", "--help");
+        return Jvm.nokv().command("sql", "--help");
     }
 
     @Test

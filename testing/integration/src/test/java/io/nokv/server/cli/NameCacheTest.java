@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.cli.support.NameCache;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,12 +51,8 @@ class NameCacheTest {
 
     @Test
     void namesAndTheirAbsenceAreCachedForOneSecond(@TempDir Path directory) throws Exception {
-        Process child = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-exports=java.base/sun.net=ALL-UNNAMED", "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
-                "-cp",
-                System.getProperty("java.class.path"), Child.class.getName())
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        assertEquals("1 1 1", new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        assertEquals(0, child.waitFor());
+        Jvm child = Jvm.of(Child.class).with("--add-exports=java.base/sun.net=ALL-UNNAMED",
+                "-Djdk.net.hosts.file=" + directory.resolve("hosts"));
+        assertEquals("1 1 1", ChildProcess.run(child.command()));
     }
 }

@@ -19,6 +19,7 @@ import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.supervisor.ServerSupervisor;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;

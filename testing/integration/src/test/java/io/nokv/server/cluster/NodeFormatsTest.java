@@ -6,6 +6,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;

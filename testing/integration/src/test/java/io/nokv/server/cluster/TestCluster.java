@@ -21,9 +21,10 @@ import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.testing.Await;
+import io.nokv.testing.HeldPorts;
+import io.nokv.testing.ServerConfigs;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -313,9 +314,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns the section {@code cluster} of a node's {@code nokv.json}. */
     String json(int id) {
-        List<String> named = new ArrayList<>();
-        founders.forEach((member, address) -> named.add("\"" + member + "\": \"" + address + "\""));
-        return "{ \"cluster\": { \"node\": " + id + ", \"members\": { " + String.join(", ", named) + " } } }";
+        return "{ \"cluster\": { " + ServerConfigs.founder(id, List.copyOf(founders.values())) + " } }";
     }
 
     /** Runs {@code nokv cluster WORDS} at the first node that runs, and repeats it while the root has no leader. */

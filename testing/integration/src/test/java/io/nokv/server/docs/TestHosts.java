@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.Programs;
-import io.nokv.server.cli.Main;
 import io.nokv.server.process.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,13 +43,7 @@ final class TestHosts implements AutoCloseable {
             ip("-n " + own + " link set dev eth0 up");
             ip("-n " + own + " link set dev lo up");
             Path command = Files.writeString(Files.createDirectory(home(host)).resolve("nokv"),
-                    """
-                            #!/bin/sh
-                            exec '%s/bin/java' %s -cp '%s' %s "$@"
-                            """
-                            .formatted(System.getProperty("java.home"), ClassArchive.shellOptions(),
-                                    ClassArchive.CLASS_PATH,
-                                    Main.class.getName()));
+                    "#!/bin/sh\n" + ClassArchive.nokv().shellLine(""));
             Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
         }
     }

@@ -7,8 +7,9 @@ import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.fsmeta.runtime.PgBouncer;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.cli.Main;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,13 +131,9 @@ class StoreCheckTest {
     }
 
     /** Starts the command, and returns when it has created its tables. */
-    private Process start() throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                        "-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(arguments(address.toString()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile()).start();
+    private ChildProcess start() throws IOException {
+        ChildProcess process = new ChildProcess(Jvm.nokv().command(arguments(address.toString())),
+                directory.resolve("log"));
         Await.until("the scratch schema", () -> !process.isAlive()
                 || postgres.count(address.database(), "SELECT count(*) FROM pg_tables WHERE tablename = 'rows'") > 0);
         return process;
@@ -145,12 +142,10 @@ class StoreCheckTest {
     @Test
     @Tag(Tier.SLOW)
     void aSignalDropsTheSchemaAndTheNextRunDropsThatOfAKilledOne() throws Exception {
-        Process stopped = start();
-        stopped.destroy();
-        assertEquals(143, stopped.waitFor());
+        assertEquals(143, start().terminate());
         assertEquals(List.of(), schemas());
 
-        start().destroyForcibly().waitFor();
+        start().kill();
         String abandoned = schemas().getFirst();
         String running = "nokv_doctor_0123456789abcdef";
         execute("UPDATE " + abandoned + ".scratch_lease SET until = now(); CREATE SCHEMA nokv_doctor_notes;"

@@ -14,12 +14,12 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.load.TreeText;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Await;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Minio;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -112,12 +112,6 @@ class BucketFollowTest {
         assertEquals(TreeText.brief(namespace, fresh), TreeText.brief(namespace, "default"));
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
-    }
-
     private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
@@ -168,7 +162,7 @@ class BucketFollowTest {
 
     @Test
     void theWebhookOfMinioKeepsTheDirectoryCurrent() throws Exception {
-        int port = freePort();
+        int port = HeldPorts.reserve();
         URI webhook = URI.create("http://127.0.0.1:" + port + "/");
         Path secret = Files.writeString(directory.resolve("secret"), "\uFEFF" + SECRET + "\r\n");
         try (Minio minio = Minio.start(directory,
@@ -253,7 +247,7 @@ class BucketFollowTest {
     void anSqsQueueKeepsTheDirectoryCurrent() throws Exception {
         Path program = Programs.installed("moto/bin/moto_server");
         Tools.require("moto", Files.isExecutable(program));
-        int port = freePort();
+        int port = HeldPorts.reserve();
         URI endpoint = URI.create("http://127.0.0.1:" + port);
         ProcessBuilder command = new ProcessBuilder(program.toString(), "-H", "127.0.0.1", "-p", String.valueOf(port))
                 .redirectErrorStream(true).redirectOutput(directory.resolve("moto.log").toFile());

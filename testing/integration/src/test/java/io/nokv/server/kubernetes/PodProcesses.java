@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.server.KubernetesApiServer;
 import io.nokv.server.Programs;
-import io.nokv.server.cli.Main;
 import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
@@ -60,9 +59,7 @@ final class PodProcesses implements AutoCloseable {
         this.api = api;
         this.namespace = namespace;
         this.directory = directory;
-        program("nokv", "exec '" + System.getProperty("java.home") + "/bin/java' " + ClassArchive.shellOptions()
-                + " -Djdk.net.hosts.file=\"$HOME/hosts\" -Djava.util.logging.config.file= $NOKV_JAVA_OPTS -cp '"
-                + ClassArchive.CLASS_PATH + "' " + Main.class.getName() + " \"$@\"\n");
+        program("nokv", ClassArchive.nokv().shellLine("-Djdk.net.hosts.file=\"$HOME/hosts\" $NOKV_JAVA_OPTS"));
         program("getent", "exec grep \" $2\\$\" \"$HOME/hosts\"\n");
     }
 

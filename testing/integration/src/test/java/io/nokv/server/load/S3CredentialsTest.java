@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -130,26 +132,15 @@ class S3CredentialsTest {
     }
 
     private List<String> run(int port, List<String> cases) throws Exception {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED", "-cp",
-                System.getProperty("java.class.path"), "-Duser.home=" + home, "-Dhttp.nonProxyHosts=127.0.0.1"));
+        Jvm jvm = Jvm.of(Imports.class).with("-Duser.home=" + home, "-Dhttp.nonProxyHosts=127.0.0.1");
         for (String scheme : List.of("http", "https")) {
-            command.addAll(List.of("-D" + scheme + ".proxyHost=127.0.0.1", "-D" + scheme + ".proxyPort=" + port));
+            jvm = jvm.with("-D" + scheme + ".proxyHost=127.0.0.1", "-D" + scheme + ".proxyPort=" + port);
         }
-        command.add(Imports.class.getName());
-        command.addAll(cases);
-        ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
+        ProcessBuilder builder = jvm.command(cases).directory(home.toFile());
         builder.environment().clear();
         builder.environment().putAll(Map.of("HOME", home.toString(), "AWS_EC2_METADATA_DISABLED", "true",
                 "AWS_ENDPOINT_URL", "http://127.0.0.1:" + port));
-        Process process = builder.start();
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(0, process.waitFor(), output);
-            return output.lines().filter(line -> line.startsWith("RESULT ")).toList();
-        } finally {
-            process.destroyForcibly();
-        }
+        return ChildProcess.run(builder).lines().filter(line -> line.startsWith("RESULT ")).toList();
     }
 
     @Test

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.server.cluster.HeldPorts;
+import io.nokv.testing.HeldPorts;
+import io.nokv.testing.ProcessLogs;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +67,7 @@ class AnswerLostTest {
 
     @BeforeEach
     void showLog() {
-        ServerLogs.add(directory.resolve("log"));
+        ProcessLogs.add(directory.resolve("log"));
     }
 
     @AfterEach

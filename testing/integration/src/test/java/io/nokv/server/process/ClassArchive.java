@@ -4,9 +4,12 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.nokv.server.cli.TrainingRun;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.SourceTree;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -26,23 +29,20 @@ public final class ClassArchive {
     private static final List<String> ENTRIES = List
             .of(System.getProperty("java.class.path").split(File.pathSeparator));
     private static final List<String> JARS = ENTRIES.stream().filter(entry -> entry.endsWith(".jar")).toList();
-    /** The options of a small JVM, without the archive. */
-    static final List<String> SMALL = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-            "-Xlog:cds=off", "-Xlog:aot=off", "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow");
+    private static final Jvm QUIET = Jvm.nokv().with("-Xlog:cds=off", "-Xlog:aot=off");
     /** The test class path with the jars first, because an archive is valid only for a class path that begins with its jars. */
-    public static final String CLASS_PATH = Stream.concat(JARS.stream(), ENTRIES.stream()).distinct()
+    private static final String CLASS_PATH = Stream.concat(JARS.stream(), ENTRIES.stream()).distinct()
             .collect(Collectors.joining(File.pathSeparator));
 
     private static boolean isCurrent;
 
     private ClassArchive() {}
 
-    /** Returns the options of a small JVM with the archive, for {@link #CLASS_PATH}. */
-    static synchronized List<String> options() {
+    /** Returns the {@code nokv} command with the archive. */
+    public static synchronized Jvm nokv() {
         // An IDE has the product's classes in directories, which cannot be archived.
         if (!TrainingRun.class.getProtectionDomain().getCodeSource().getLocation().getPath().endsWith(".jar")) {
-            return SMALL;
+            return QUIET;
         }
         if (!isCurrent) {
             try {
@@ -52,12 +52,7 @@ public final class ClassArchive {
             }
             isCurrent = true;
         }
-        return Stream.concat(SMALL.stream(), Stream.of("-XX:SharedArchiveFile=" + ARCHIVE)).toList();
-    }
-
-    /** Returns {@link #options} as words of a shell script. */
-    public static String shellOptions() {
-        return options().stream().collect(Collectors.joining("' '", "'", "'"));
+        return QUIET.withClassPath(CLASS_PATH).with("-XX:SharedArchiveFile=" + ARCHIVE);
     }
 
     private static void update() throws IOException {
@@ -75,15 +70,16 @@ public final class ClassArchive {
     }
 
     private static void train(Path archive) throws IOException {
-        Path log = DIRECTORY.resolve("training.log");
-        List<String> command = Stream
-                .of(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()), SMALL,
-                        List.of("-XX:ArchiveClassesAtExit=" + archive, "-cp", String.join(File.pathSeparator, JARS),
-                                TrainingRun.class.getName()))
-                .flatMap(List::stream).toList();
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        if (process.onExit().join().exitValue() != 0 || !Files.exists(archive)) {
-            throw new IOException("cannot create the class archive:\n" + Files.readString(log));
+        Jvm jvm = QUIET.withClassPath(String.join(File.pathSeparator, JARS)).withMain(TrainingRun.class)
+                .with("-XX:ArchiveClassesAtExit=" + archive);
+        try {
+            String output = ChildProcess.run(jvm.command());
+            if (!Files.exists(archive)) {
+                throw new IOException("the training run did not create the class archive:\n" + output);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while creating the class archive");
         }
     }
 }

@@ -11,13 +11,13 @@ import io.grpc.StatusRuntimeException;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import io.nokv.proto.fsmeta.v1.GetReadVersionRequest;
 import io.nokv.testing.Await;
+import io.nokv.testing.ServerConfigs;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -118,10 +118,8 @@ class DescriptorLimitTest {
 
     @Test
     void clientsCannotTakeTheDescriptorsOfTheEngine() throws Exception {
-        Path config = Files.writeString(directory.resolve("nokv.json"), """
-                {"data": "%s", "engine": {"memtableBytes": 1048576},
-                 "jdbc": {"port": 0}, "postgres": {"port": 0}, "grpc": {"port": 0}, "http": {"port": 0}}
-                """.formatted(directory.resolve("data")));
+        Path config = ServerConfigs.write(directory.resolve("nokv.json"), directory.resolve("data"),
+                List.of("\"engine\": {\"memtableBytes\": 1048576}"));
         List<Socket> idle = new ArrayList<>();
         try (ServerProcess started = ServerProcess
                 .ready(ServerProcess.limited(1L << 30, LIMIT, config, directory.resolve("log")))) {

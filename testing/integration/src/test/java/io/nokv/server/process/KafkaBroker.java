@@ -1,29 +1,24 @@
 package io.nokv.server.process;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.nokv.server.Programs;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A Kafka broker in its own process, on loopback ports. It creates topics on demand. Its clients wait until it is ready. */
 final class KafkaBroker implements AutoCloseable {
     private static final Path JARS = Programs.installed("kafka");
 
-    private final Path config;
-    private final Path log;
     private final String address;
-    private Process process;
+    private final ChildProcess process;
 
     KafkaBroker(Path directory, int port, int controllerPort) throws IOException, InterruptedException {
         Tools.require("the Kafka broker", Files.isDirectory(JARS));
         address = "127.0.0.1:" + port;
-        log = directory.resolve("kafka.log");
-        config = Files.writeString(directory.resolve("kafka.properties"), """
+        Path config = Files.writeString(directory.resolve("kafka.properties"), """
                 process.roles=broker,controller
                 node.id=1
                 controller.quorum.voters=1@127.0.0.1:%2$d
@@ -35,19 +30,10 @@ final class KafkaBroker implements AutoCloseable {
                 broker.session.timeout.ms=3000
                 broker.heartbeat.interval.ms=500
                 """.formatted(address, controllerPort, directory.resolve("kafka")));
-        int code = java("kafka.tools.StorageTool", "format", "--cluster-id", "bm9rdi1yZWxheS10ZXN0cw", "--config",
-                config.toString()).waitFor();
-        assertEquals(0, code, Files.readString(log));
-        process = java("kafka.Kafka", config.toString());
-    }
-
-    private Process java(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", JARS + "/*"));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+        ChildProcess.run(Jvm.of("kafka.tools.StorageTool").withClassPath(JARS + "/*").command("format", "--cluster-id",
+                "bm9rdi1yZWxheS10ZXN0cw", "--config", config.toString()));
+        process = new ChildProcess(Jvm.of("kafka.Kafka").withClassPath(JARS + "/*").command(config.toString()),
+                directory.resolve("kafka.log"));
     }
 
     String address() {
@@ -56,11 +42,11 @@ final class KafkaBroker implements AutoCloseable {
 
     /** Starts the broker again after a kill, with the same data and ports. */
     void start() throws IOException {
-        process = java("kafka.Kafka", config.toString());
+        process.restart();
     }
 
     void kill() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 
     @Override

@@ -70,7 +70,7 @@ class KilledBackupTest {
                     DatabaseCopy copy = client.copyDatabase()) {
                 assertEquals(0, half.names().size());
                 assertThrows(NamespaceException.class,
-                        () -> half.add(copy, new SystemClock(), _ -> killed(server), _ -> null));
+                        () -> half.add(copy, new SystemClock(), _ -> server.kill(), _ -> null));
                 assertEquals(0, half.names().size());
             }
             writer.join();
@@ -86,14 +86,6 @@ class KilledBackupTest {
         try (Database database = Database.open(restored, DatabaseOptions.defaults())) {
             assertTrue(database.check(finding -> fail(finding.toString())).clean());
             storm.verify(database.namespace());
-        }
-    }
-
-    private static void killed(ServerProcess server) {
-        try {
-            server.kill();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
         }
     }
 }

@@ -100,7 +100,7 @@ class KilledClientTest {
         try (NamespaceClient client = connect(gateway)) {
             create(client, "contested", NewInode.file(0644));
             long filled = create(client, "filled", NewInode.directory(0755)).inode();
-            ServerProcess.dyingClient(directory.resolve("client.log"), port(gateway.jdbcAddress()),
+            ServerProcess.client(DyingClient.class, directory.resolve("client.log"), port(gateway.jdbcAddress()),
                     port(gateway.grpcAddress()), Long.toString(filled), tree.toString()).kill();
 
             changeWhatWasContested(gateway);

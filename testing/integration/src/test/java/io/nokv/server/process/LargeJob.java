@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -59,7 +60,7 @@ final class LargeJob implements AutoCloseable {
     }
 
     final Random random;
-    final ServerProcess server;
+    final ChildProcess server;
     /** The name of the directory below the root in which the job may write. */
     final String directory;
     private final double scale;
@@ -69,7 +70,7 @@ final class LargeJob implements AutoCloseable {
     private final List<Integer> sizes = new ArrayList<>();
 
     /** @param scale the share of its maximum that a costly size can reach */
-    LargeJob(long seed, List<ServerProcess> servers, String directory, double scale) {
+    LargeJob(long seed, List<ChildProcess> servers, String directory, double scale) {
         this.random = new Random(seed);
         this.server = servers.get(random.nextInt(servers.size()));
         this.directory = directory;

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -170,7 +171,7 @@ class LargeWorkTest {
             LargeNamespaceJobs.apply(bystander, client,
                     List.of(new Mutation.RemoveSubtree(MOUNT, Namespace.ROOT_INODE, FileName.of(job.directory))));
         }
-        for (ServerProcess server : servers.all()) {
+        for (ChildProcess server : servers.all()) {
             assertRecovered(server);
         }
     }
@@ -203,7 +204,7 @@ class LargeWorkTest {
     }
 
     /** Returns the body of a successful response, or an empty string. */
-    private static String get(HttpClient http, ServerProcess server, String path) throws InterruptedException {
+    private static String get(HttpClient http, ChildProcess server, String path) throws InterruptedException {
         try {
             HttpResponse<String> response = http.send(
                     HttpRequest.newBuilder(URI.create("http://" + server.address("http") + path)).build(),
@@ -215,7 +216,7 @@ class LargeWorkTest {
     }
 
     /** Checks that a server is ready, has released the memory of the jobs, and runs a large query in a new session. */
-    private static void assertRecovered(ServerProcess server) throws Exception {
+    private static void assertRecovered(ChildProcess server) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient();
                 LargeJob probe = new LargeJob(0, List.of(server), "probe", SCALE)) {
             Await.until("the server to be ready", () -> !get(http, server, "/readyz").isEmpty());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.cluster.HeldPorts;
 import io.nokv.testing.Await;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.cluster.HeldPorts;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.net.ServerSocket;
 import java.net.URI;

@@ -20,11 +20,11 @@ import io.nokv.server.relay.Sink;
 import io.nokv.server.relay.WebhookSink;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Await;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +151,7 @@ class RelayTest {
         List<String> accepted = new CopyOnWriteArrayList<>();
         List<String> senders = new CopyOnWriteArrayList<>();
         Queue<Integer> statuses = new ConcurrentLinkedQueue<>(List.of(200, 503, 302, 0, 204));
-        int hookPort = freePort();
+        int hookPort = HeldPorts.reserve();
         String url = "http://127.0.0.1:" + hookPort + "/hook?key=secret";
         create(20);
         HttpServer hook = HttpServer.create();
@@ -213,7 +213,7 @@ class RelayTest {
         assertTrue(renamed.get("id").isTextual());
         assertEquals("", CapturedRun.of(command("--once")).expect(0).out());
 
-        String closed = "127.0.0.1:" + freePort();
+        String closed = "127.0.0.1:" + HeldPorts.reserve();
         String token = Files.writeString(directory.resolve("token"), "two secret words").toString();
         String unordered = Files.writeString(directory.resolve("producer"), "acks=0").toString();
         for (List<String> options : List.of(List.of("--batch", "0"), List.of("--timeout", "0s"),
@@ -237,7 +237,7 @@ class RelayTest {
     void kafkaReceivesEveryChangeAcrossKillsOfTheRelayAndOfTheBroker() throws Exception {
         KAFKA_LOG.setLevel(Level.SEVERE);
         List<String> received = new ArrayList<>();
-        try (KafkaBroker broker = new KafkaBroker(directory, freePort(), freePort())) {
+        try (KafkaBroker broker = new KafkaBroker(directory, HeldPorts.reserve(), HeldPorts.reserve())) {
             String[] relay = command("--kafka", broker.address(), "--topic", "changes", "--batch", "5", "--timeout",
                     "5s");
             create(1_500);
@@ -276,12 +276,6 @@ class RelayTest {
                 });
                 return received.stream().distinct().count() >= count;
             });
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 }

@@ -16,9 +16,13 @@ import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.raft.admin.AdminException;
 import io.nokv.raft.admin.RaftAdminClient;
 import io.nokv.raft.region.Peer;
-import io.nokv.server.cluster.HeldPorts;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Directories;
+import io.nokv.testing.HeldPorts;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.ServerConfigs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -26,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Real nodes whose links, clocks and disks a test can spoil. Each disk is a small file system in memory, where this user may mount
@@ -63,7 +65,7 @@ final class StormCluster implements AutoCloseable {
     private final List<Integer> jdbcPorts;
     private final Relay[] links = new Relay[NODES];
     private final long[] aheadMillis = new long[NODES];
-    private final ServerProcess[] nodes = new ServerProcess[NODES];
+    private final ChildProcess[] nodes = new ChildProcess[NODES];
     private final boolean ownDisks;
     /** Null without one. */
     private final OtherVersion before;
@@ -102,13 +104,10 @@ final class StormCluster implements AutoCloseable {
 
     private void configure(int node) throws IOException {
         links[node] = new Relay();
-        String founders = IntStream.range(0, FOUNDERS)
-                .mapToObj(other -> "\"" + (other + 1) + "\": \"" + nodeAddresses().get(other) + "\"")
-                .collect(Collectors.joining(", "));
         String others = IntStream.range(0, NODES).filter(other -> other != node)
                 .mapToObj(other -> "\"" + nodeAddresses().get(other) + "\"").collect(Collectors.joining(", "));
         String place = node < FOUNDERS
-                ? "\"node\": " + (node + 1) + ", \"members\": {" + founders + "}"
+                ? ServerConfigs.founder(node + 1, nodeAddresses().subList(0, FOUNDERS))
                 : "\"address\": \"" + nodeAddresses().get(node) + "\", \"join\": [" + others + "]";
         Files.writeString(config(node),
                 """
@@ -152,9 +151,11 @@ final class StormCluster implements AutoCloseable {
     }
 
     void start(int node) throws IOException {
-        String classPath = runsBefore[node] ? before.classPath() : ClassArchive.CLASS_PATH;
-        nodes[node] = ServerProcess.stormNode(classPath, config(node), directory.resolve("n" + node + ".log"),
-                aheadMillis[node], links[node].port());
+        Jvm jvm = runsBefore[node] ? Jvm.nokv().withClassPath(before.classPath()) : ClassArchive.nokv();
+        nodes[node] = new ChildProcess(jvm.withMain(StormNode.class).command(config(node).toString(),
+                Long.toString(aheadMillis[node]), Integer.toString(links[node].port())),
+                directory.resolve("n" + node + ".log"));
+        nodes[node].readyLine();
     }
 
     /** Starts all nodes at the same time. */
@@ -280,11 +281,7 @@ final class StormCluster implements AutoCloseable {
     }
 
     private void beginAnew(int node) throws IOException, InterruptedException {
-        try (Stream<Path> files = Files.walk(data(node))) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Directories.delete(data(node));
         start(node);
         awaitWhole();
     }
@@ -386,7 +383,7 @@ final class StormCluster implements AutoCloseable {
 
     /** Lets each node end in order. */
     void end() throws IOException, InterruptedException {
-        for (ServerProcess node : nodes) {
+        for (ChildProcess node : nodes) {
             assertEquals(0, node.endInput(), node::errors);
         }
     }

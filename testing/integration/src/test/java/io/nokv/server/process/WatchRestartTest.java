@@ -11,7 +11,7 @@ import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.cluster.HeldPorts;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.server.Programs;
 import io.nokv.server.process.OtherVersion;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tools;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,20 +86,16 @@ public record Release(String version, String commit) {
     /** Returns a process that runs a test class with this release's classes and libraries. */
     ProcessBuilder java(Class<?> main, String... arguments) throws IOException, InterruptedException {
         String support = Await.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Duser.timezone=UTC",
-                "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
-                OtherVersion.in(tree().toString()).classPath() + File.pathSeparator + support, main.getName()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        return Jvm.of(main).withClassPath(OtherVersion.in(tree().toString()).classPath() + File.pathSeparator + support)
+                .with("-Xmx1g", "-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Duser.timezone=UTC")
+                .command(arguments);
     }
 
     /** Returns a process that runs this release's launcher. */
     ProcessBuilder command(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(tree().resolve("nokv").toString()));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "off",
                 "NOKV_AOT", "off", "NOKV_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1"));
         return builder;
@@ -106,15 +103,7 @@ public record Release(String version, String commit) {
 
     /** Runs a process without input, and returns the lines of its output. Fails unless it exits with 0. */
     static List<String> output(ProcessBuilder builder) throws IOException, InterruptedException {
-        Process process = builder.start();
-        try {
-            process.getOutputStream().close();
-            List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
-            assertEquals(0, process.waitFor(), () -> builder.command() + "\n" + String.join("\n", lines));
-            return lines;
-        } finally {
-            process.destroyForcibly();
-        }
+        return ChildProcess.run(builder).lines().toList();
     }
 
     private static String run(Map<String, String> environment, String... command) throws InterruptedException {

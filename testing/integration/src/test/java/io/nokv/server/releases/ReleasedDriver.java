@@ -2,6 +2,7 @@ package io.nokv.server.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.testing.ProcessLogs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -21,7 +22,9 @@ final class ReleasedDriver implements AutoCloseable {
         file = directory.resolve("script");
         ProcessBuilder builder = release.java(SqlRunner.class, file.toString());
         builder.command().add(1, "-Dnokv.timeoutSeconds=" + timeoutSeconds);
-        process = builder.start();
+        Path log = directory.resolve("driver.log");
+        ProcessLogs.add(log);
+        process = builder.redirectError(log.toFile()).start();
         requests = process.outputWriter(StandardCharsets.UTF_8);
         responses = process.inputReader(StandardCharsets.UTF_8);
     }

@@ -1,7 +1,8 @@
 package io.nokv.server.releases;
 
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.ReadyLine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.List;
 
 /** The server process of a release, on free ports and with a new database. */
 final class ReleasedServer implements AutoCloseable {
-    private final Process process;
+    private final ChildProcess process;
     private final Endpoints endpoints;
 
     ReleasedServer(Release release, Path directory) throws IOException, InterruptedException {
@@ -19,23 +20,15 @@ final class ReleasedServer implements AutoCloseable {
         if (hasPostgresPort(release)) {
             arguments.addAll(List.of("--postgres-port", "0"));
         }
-        process = release.command(arguments).start();
-        String ready = String.valueOf(process.inputReader(StandardCharsets.UTF_8).readLine());
-        if (!ready.startsWith("ready ")) {
-            close();
-            throw new AssertionError("the server of release " + release + " did not start: " + ready);
-        }
-        endpoints = new Endpoints(address(ready, "jdbc"), address(ready, "grpc"), address(ready, "http"),
-                address(ready, "postgres"));
+        process = new ChildProcess(release.command(arguments),
+                directory.resolve("server-" + release.version() + ".log"));
+        ReadyLine ready = new ReadyLine(process.readyLine());
+        endpoints = new Endpoints(ready.address("jdbc"), ready.address("grpc"), ready.address("http"),
+                ready.find("postgres").orElse(""));
     }
 
     static boolean hasPostgresPort(Release release) {
         return !release.version().equals("0.1.0");
-    }
-
-    private static String address(String ready, String name) {
-        return List.of(ready.split(" ", -1)).stream().filter(word -> word.startsWith(name + "="))
-                .map(word -> word.substring(name.length() + 1)).findFirst().orElse("");
     }
 
     Endpoints endpoints() {
@@ -44,6 +37,6 @@ final class ReleasedServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

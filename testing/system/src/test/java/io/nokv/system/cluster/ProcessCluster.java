@@ -5,42 +5,33 @@ import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Delays;
-import java.io.File;
+import io.nokv.testing.HeldPorts;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.ProcessLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Store processes on loopback, each with a directory that outlives it. Closing it kills those that it started. */
 final class ProcessCluster implements AutoCloseable {
     private final Path directory;
+    private final HeldPorts ports;
     private final Map<Long, String> addresses = new TreeMap<>();
-    private final Map<Long, Process> processes = new TreeMap<>();
+    private final Map<Long, ChildProcess> processes = new TreeMap<>();
 
     ProcessCluster(Path directory, int stores) {
         this.directory = directory;
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (long id = 1; id <= stores; id++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                held.add(socket);
-                addresses.put(id, "127.0.0.1:" + socket.getLocalPort());
-            }
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        this.ports = new HeldPorts(stores);
+        for (int id = 1; id <= stores; id++) {
+            addresses.put((long) id, "127.0.0.1:" + ports.get(id - 1));
         }
     }
 
@@ -53,7 +44,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     boolean isRunning(long id) {
-        Process process = processes.get(id);
+        ChildProcess process = processes.get(id);
         return process != null && process.isAlive();
     }
 
@@ -63,26 +54,17 @@ final class ProcessCluster implements AutoCloseable {
 
     /** The last lines of what the process of a store printed. */
     String endOfLog(long id) {
-        try {
-            List<String> lines = Files.readAllLines(log(id));
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
-        } catch (IOException e) {
-            return e.toString();
-        }
+        return ProcessLogs.tail(log(id));
     }
 
     /** Starts a process; it takes part when it has opened what it has. */
     void start(long id) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx400m", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
-                RaftStoreProcess.class.getName(), Long.toString(id), directory.resolve("store-" + id).toString()));
-        addresses.forEach((store, address) -> command.add(store + "=" + address));
+        ProcessBuilder command = Jvm.of(RaftStoreProcess.class).with("-Xmx400m").command(Long.toString(id),
+                directory.resolve("store-" + id).toString());
+        addresses.forEach((store, address) -> command.command().add(store + "=" + address));
         try {
             Files.createDirectories(directory.resolve("store-" + id));
-            processes.put(id, new ProcessBuilder(command).redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(new File(log(id).toString()))).start());
+            processes.put(id, new ChildProcess(command, log(id)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -90,32 +72,21 @@ final class ProcessCluster implements AutoCloseable {
 
     /** As {@code kill -9} does; waits until it is gone. */
     void kill(long id) {
-        Process process = processes.remove(id);
+        ChildProcess process = processes.remove(id);
         if (process != null) {
-            process.destroyForcibly();
-            join(process);
-        }
-    }
-
-    private static void join(Process process) {
-        try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
-                throw new AssertionError("process " + process.pid() + " does not end");
-            }
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
+            process.kill();
         }
     }
 
     /** Stops the process where it stands, or lets it go on. */
     void pause(long id, boolean stop) {
         try {
-            Process process = processes.get(id);
-            if (process != null) {
-                join(new ProcessBuilder("kill", stop ? "-STOP" : "-CONT", Long.toString(process.pid())).start());
+            ChildProcess process = processes.get(id);
+            if (process != null && process.isAlive()) {
+                process.signal(stop ? "STOP" : "CONT");
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError("cannot send a signal to store " + id, e);
         }
     }
 
@@ -149,5 +120,6 @@ final class ProcessCluster implements AutoCloseable {
         for (long id : stores()) {
             kill(id);
         }
+        ports.close();
     }
 }

@@ -12,13 +12,12 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.cli.Main;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.ServerConfigs;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -39,66 +38,29 @@ class ServerOnPostgresTest {
     @TempDir
     private Path directory;
 
-    /** A server in a process of its own. */
-    private static final class Server implements AutoCloseable {
-        private final Process process;
-        private final BufferedReader out;
-        private String ready;
+    private ChildProcess start(String name, PostgresServer postgres) throws IOException {
+        Path config = ServerConfigs.write(directory.resolve(name + ".json"), directory.resolve(name), List.of());
+        return new ChildProcess(Jvm.nokv().command("server", "--config", config.toString(), "--store",
+                "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres"), directory.resolve(name + ".log"));
+    }
 
-        Server(Path data, int postgresPort) throws IOException {
-            process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m",
-                    "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.util.logging.config.file=",
-                    "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
-                    System.getProperty("java.class.path"), Main.class.getName(), "server", "--data", data.toString(),
-                    "--store", "postgresql://postgres@127.0.0.1:" + postgresPort + "/postgres", "--jdbc-port", "0",
-                    "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0").redirectErrorStream(true).start();
-            out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        }
+    private ChildProcess startAndAwait(String name, PostgresServer postgres) throws IOException {
+        ChildProcess server = start(name, postgres);
+        server.readyLine();
+        return server;
+    }
 
-        /** Reads what it prints until a line has {@code text}. */
-        String await(String text) throws IOException {
-            StringBuilder before = new StringBuilder();
-            for (String line = out.readLine(); line != null; line = out.readLine()) {
-                if (line.contains(text)) {
-                    return line;
-                }
-                before.append(line).append('\n');
-            }
-            throw new AssertionError("the server ended: " + before);
-        }
+    private static Namespace connect(ChildProcess server) {
+        return NamespaceClient.connect(server.address("grpc"), 1);
+    }
 
-        Server ready() throws IOException {
-            ready = await("ready ");
-            return this;
-        }
-
-        private String address(String door) {
-            return List.of(ready.split(" ")).stream().filter(word -> word.startsWith(door + "=")).findFirst()
-                    .orElseThrow().substring(door.length() + 1);
-        }
-
-        Namespace connect() {
-            String[] at = address("grpc").split(":");
-            return NamespaceClient.connect(at[0], Integer.parseInt(at[1]));
-        }
-
-        List<String> names() throws SQLException {
-            try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + address("jdbc") + "/" + MOUNT);
-                    Statement statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery("SELECT LISTAGG(name, ' ') WITHIN GROUP (ORDER BY name)"
-                            + " FROM entries WHERE parent = INODE_OF('/')")) {
-                rows.next();
-                return List.of(rows.getString(1).split(" "));
-            }
-        }
-
-        void kill() {
-            process.destroyForcibly().onExit().join();
-        }
-
-        @Override
-        public void close() {
-            kill();
+    private static List<String> names(ChildProcess server) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.address("jdbc") + "/" + MOUNT);
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT LISTAGG(name, ' ') WITHIN GROUP (ORDER BY name)"
+                        + " FROM entries WHERE parent = INODE_OF('/')")) {
+            rows.next();
+            return List.of(rows.getString(1).split(" "));
         }
     }
 
@@ -111,11 +73,11 @@ class ServerOnPostgresTest {
     void theSecondServerTakesOverWithEverythingThatWasAcknowledged() throws Exception {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgres"), Map.of());
-                Server first = new Server(directory.resolve("first"), postgres.port()).ready();
-                Server second = new Server(directory.resolve("second"), postgres.port())) {
-            String standby = second.await("is a standby");
-            assertTrue(standby.contains("process " + first.process.pid()), standby);
-            try (Namespace namespace = first.connect()) {
+                ChildProcess first = startAndAwait("first", postgres);
+                ChildProcess second = start("second", postgres)) {
+            String standby = second.awaitLogged("is a standby");
+            assertTrue(standby.contains("process " + first.pid()), standby);
+            try (Namespace namespace = connect(first)) {
                 create(namespace, "a");
                 create(namespace, "b");
                 assertEquals(2, namespace.readDirPlus(MOUNT, Namespace.ROOT_INODE, null, 10, 0).entries().size());
@@ -124,18 +86,17 @@ class ServerOnPostgresTest {
                 assertEquals(Reason.UNSUPPORTED, refused.reason());
                 assertTrue(refused.getMessage().contains("pg_dump"), refused.getMessage());
             }
-            assertEquals(List.of("a", "b"), first.names());
+            assertEquals(List.of("a", "b"), names(first));
             first.kill();
             // As if some seconds had passed.
             try (Connection connection = postgres.connect(Map.of());
                     Statement statement = connection.createStatement()) {
                 statement.execute("UPDATE nokv.store SET until = now() - interval '1 second'");
             }
-            second.ready();
-            try (Namespace namespace = second.connect()) {
+            try (Namespace namespace = connect(second)) {
                 create(namespace, "c");
             }
-            assertEquals(List.of("a", "b", "c"), second.names());
+            assertEquals(List.of("a", "b", "c"), names(second));
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.nokv.server.cluster;
+package io.nokv.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Loopback ports for servers that must know each other's before they start. Until this is closed the system gives them to nobody who asks
- * for any port, also while the server on one is down: a socket that does not listen is bound to each, which on Linux leaves the port to
- * whoever names it.
+ * Loopback ports that a test must know before their servers start. Each is bound to a socket that does not listen. On Linux, a server that names
+ * the port can still bind it, but the system assigns it to no other socket, even while that server is down.
  */
 public final class HeldPorts implements AutoCloseable {
     private static final boolean SHARED = System.getProperty("os.name").equals("Linux");
+    private static final List<HeldPorts> UNTIL_EXIT = new ArrayList<>();
 
     private final List<SocketChannel> holders = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
@@ -35,6 +35,12 @@ public final class HeldPorts implements AutoCloseable {
         if (!SHARED) {
             close();
         }
+    }
+
+    /** Returns a port that is held until this JVM ends. */
+    public static synchronized int reserve() {
+        UNTIL_EXIT.add(new HeldPorts(1));
+        return UNTIL_EXIT.getLast().get(0);
     }
 
     public int get(int index) {
