@@ -4,12 +4,20 @@ import static io.nokv.fsmeta.api.Namespace.ROOT_INODE;
 
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.ClaimedChanges;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FinishChanges;
+import io.nokv.fsmeta.api.JournalConsumer;
+import io.nokv.fsmeta.api.JournalQuery;
+import io.nokv.fsmeta.api.Journals;
+import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
@@ -17,6 +25,9 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
@@ -67,6 +78,9 @@ final class ClientCalls {
                     program.new Release2().run();
                     if (!version.equals("0.2.0")) {
                         program.new Release3().run();
+                        if (!version.equals("0.3.0")) {
+                            program.new Release4().run();
+                        }
                     }
                 }
                 program.calls.add("retireMount", () -> client.retireMount(program.mount));
@@ -239,6 +253,85 @@ final class ClientCalls {
             calls.add("batchListXattrs", () -> client.batchListXattrs(mount, List.of(p), 0));
             calls.add("snapshotWithTtl", () -> client.snapshotSubtree(mount, ROOT_INODE, "third", WAIT_MILLIS));
             calls.add("unlinkByPath", () -> client.apply(Change.unlink(mount, path), null));
+        }
+    }
+
+    private final class Release4 {
+        private final long d = inode("/d");
+
+        void run() {
+            journal();
+            snapshots();
+            sources();
+            blobs();
+        }
+
+        private void journal() {
+            Journals journals = client.journals();
+            calls.add("setJournal", () -> journals.set(mount, WAIT_MILLIS * 10, 1 << 20).maxBytes());
+            calls.add("createConsumer", () -> journals.createConsumer(mount, "indexer", d, 0, false).directory());
+            apply("journaledCreate", new Mutation.Create(mount, d, name("j"), NewInode.file(0644)));
+            apply("journaledRename",
+                    new Mutation.Rename(mount, d, name("j"), mount, d, name("k"), Mutation.RenameMode.REPLACE));
+            Await.until("the journal has both changes", () -> journals.read(mount, JournalQuery.ALL, 10).size() == 2);
+            calls.add("readChanges", () -> journals.read(mount, JournalQuery.ALL, 10));
+            calls.add("getJournal", () -> journals.find(mount).changes());
+            ChangeClaim claim = new ChangeClaim(1, WAIT_MILLIS, 0, "reader");
+            ClaimedChanges first = journals.claim(mount, "indexer", claim);
+            calls.add("claimChanges", () -> first);
+            journals.release(mount, "indexer", first.ids(), "reader");
+            calls.add("claimReleasedChanges", () -> journals.claim(mount, "indexer", claim).ids().equals(first.ids()));
+            calls.add("finishChanges",
+                    () -> client.transact(List.of(new FinishChanges(mount, "indexer", first.ids())), null).size());
+            calls.add("claimNextChanges", () -> journals.claim(mount, "indexer", claim).changes().getFirst().kind());
+            calls.add("consumers", () -> journals.consumers(mount).stream().map(JournalConsumer::name).toList());
+            journals.dropConsumer(mount, "indexer");
+            calls.add("claimFromDroppedConsumer", () -> journals.claim(mount, "indexer", claim));
+            journals.drop(mount);
+            calls.add("getDroppedJournal", () -> journals.find(mount));
+        }
+
+        private void snapshots() {
+            long version = client.ensureSnapshot(mount, d, "fourth", 0).readVersion();
+            calls.add("ensureSnapshot", () -> client.ensureSnapshot(mount, d, "fourth", 0).readVersion() == version);
+            calls.add("keepsHistory", () -> client.retention().keepsHistory());
+            calls.add("narrowSnapshot", () -> client.retention().narrow(mount, d, version));
+            calls.add("estimateSpace", () -> client.retention().estimateSpace(mount).stream()
+                    .anyMatch(space -> space.readVersion() == version));
+            calls.add("scheduleSnapshots", () -> client.scheduleSnapshots(mount, d, 1, 2, 3));
+            calls.add("snapshotSchedules", () -> client.snapshotSchedules(mount));
+            // Zero is a value in this call, not an omitted option.
+            calls.add("replaceSchedule", () -> client.scheduleSnapshots(mount, d, 4, 0, 0));
+            calls.add("removeSchedule", () -> client.scheduleSnapshots(mount, d, 0, 0, 0));
+            calls.add("noSchedules", () -> client.snapshotSchedules(mount));
+        }
+
+        private void sources() {
+            Sources sources = client.sources();
+            Source claimed = sources.change(mount, d,
+                    new SourceChange.Claim("s3://bucket/d/", "none", "follower", WAIT_MILLIS));
+            calls.add("claimSource", () -> claimed);
+            calls.add("requestComparison", () -> sources.change(mount, d, new SourceChange.Request(true)));
+            calls.add("sources", () -> sources.list(mount, 0));
+            long token = claimed.lease().token();
+            calls.add("releaseSource",
+                    () -> sources.change(mount, d, new SourceChange.Report(token, 0, 0, 1, "", "memo", true)));
+            calls.add("dropSource", () -> sources.change(mount, d, new SourceChange.Drop()).address());
+        }
+
+        private void blobs() {
+            Contents contents = client.contents();
+            calls.add("setStorage", () -> contents.setStorage(mount,
+                    new MountStorage("s3://bucket/blobs", List.of("s3://bucket/d/"), "", "us-east-1")));
+            calls.add("blobStates",
+                    () -> contents.blobStates(mount, contents.beginUploads(mount, d, 1, 0).blobs()));
+            calls.add("ownership", () -> contents.ownership(mount).confirmed());
+            calls.add("confirmOwnership", () -> contents.confirmOwnership(mount).confirmed());
+            calls.add("beginHold", () -> contents.beginHold(mount, "/backups", WAIT_MILLIS));
+            calls.add("finishHold", () -> contents.finishHold(mount, "first", client.readVersion()));
+            calls.add("holds", contents::holds);
+            contents.dropHold(mount);
+            calls.add("noHolds", contents::holds);
         }
     }
 }
