@@ -1,9 +1,6 @@
 package io.nokv.cluster;
 
 import io.nokv.control.node.ControlNode;
-import io.nokv.control.time.Timestamp;
-import io.nokv.kv.cluster.KvNode;
-import io.nokv.kv.gc.ReadableVersions;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -21,14 +18,6 @@ public interface NodeHost {
 
     /** Does not wait. */
     boolean isNamespaceOpen();
-
-    /** See {@link KvNode.Host#neededVersions}. */
-    ReadableVersions neededVersions();
-
-    /** See {@link KvNode.Host#changesNeededAfter}. */
-    default Timestamp changesNeededAfter() {
-        return Timestamp.MAX;
-    }
 
     /** Notifies the host that this node leads the root region, for as long as {@code leads} returns true. Must not wait. */
     void leadsRoot(BooleanSupplier leads);

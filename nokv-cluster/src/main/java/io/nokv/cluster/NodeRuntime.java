@@ -24,11 +24,9 @@ import io.nokv.control.node.GatewayLeases;
 import io.nokv.control.node.MajorityClock;
 import io.nokv.control.node.RootFollower;
 import io.nokv.control.rpc.Rpc;
-import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.runtime.ControlPlane;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.cluster.KvNode;
-import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.replica.ReplicaCopy;
@@ -364,16 +362,6 @@ public final class NodeRuntime implements AutoCloseable {
         @Override
         public boolean isUnreachable(long node) {
             return control.node().isUnreachable(node);
-        }
-
-        @Override
-        public ReadableVersions neededVersions() {
-            return host.neededVersions();
-        }
-
-        @Override
-        public Timestamp changesNeededAfter() {
-            return host.changesNeededAfter();
         }
 
         @Override

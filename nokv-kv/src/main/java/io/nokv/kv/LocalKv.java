@@ -157,6 +157,10 @@ public final class LocalKv implements TransactionalStore {
                 try {
                     advanceSafePoint();
                     collectChanges();
+                } catch (NokvException e) {
+                    LOG.log(System.Logger.Level.DEBUG, "cannot advance the safe point until the next round", e);
+                }
+                try {
                     sweeper.sweep();
                     scan.round(GarbageScan.ROWS_PER_ROUND, () -> !closed);
                 } catch (NokvException e) {
@@ -352,7 +356,7 @@ public final class LocalKv implements TransactionalStore {
         requireOpen();
         // In this order: a transaction whose segments are missed here commits above the wanted version.
         Timestamp wanted = oldestWanted();
-        return safePoint.advance(Timestamp.min(wanted, large.staged().oldest()));
+        return safePoint.pullAndAdvance(Timestamp.min(wanted, large.staged().oldest())).safePoint();
     }
 
     @Override
@@ -361,7 +365,9 @@ public final class LocalKv implements TransactionalStore {
     }
 
     private void collectChanges() {
-        changes.collect(Timestamp.min(oldestWanted(), safePoint.changesNeededAfter()));
+        // In this order: a journal that starts later needs no change up to the retained version.
+        Timestamp retained = oldestWanted();
+        changes.collect(Timestamp.min(retained, safePoint.durableHolds().changesNeededAfter().get()));
     }
 
     private Timestamp oldestWanted() {

@@ -5,6 +5,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.backup.RowExport;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.HeldBytes;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.KeyCursor;
@@ -84,6 +85,11 @@ public interface TransactionalStore extends AutoCloseable {
 
     /** Returns the readable versions as this process knows them, with its holds. Only the store may advance them. */
     SafePoint versions();
+
+    /** Lets garbage collection start. Until this call, the store keeps all its versions and its change log. */
+    default void protect(DurableHolds holds) {
+        versions().protect(holds);
+    }
 
     /** Holds the safe point at or below {@code version} until closed; VERSION_TOO_OLD when it is past that. */
     default SafePoint.Hold hold(Timestamp version, String holder) {

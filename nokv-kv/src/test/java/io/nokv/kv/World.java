@@ -10,6 +10,7 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.StoredRow;
 import io.nokv.lsm.EngineOptions;
@@ -68,6 +69,7 @@ public final class World implements AutoCloseable {
         Vfs machine = disk.machine();
         Vfs vfs = over == null ? machine : over.of(machine);
         kv = LocalKv.open("data", engineOptions, options, new Ports(clock, entropy(), scheduler, vfs));
+        kv.protect(DurableHolds.NONE);
     }
 
     public Entropy entropy() {

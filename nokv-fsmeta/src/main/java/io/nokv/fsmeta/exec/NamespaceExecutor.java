@@ -118,7 +118,7 @@ public final class NamespaceExecutor implements LocalNamespace {
         this.usageCheck = parts.newUsageCheck();
     }
 
-    /** Opens the namespace that is in the store: takes the holds of its snapshots and finishes interrupted quota counts. */
+    /** Opens the namespace that is in the store: lets garbage collection start, and resumes background work. */
     public static LocalNamespace open(TxnRunner runner, Ports ports, ExecutorOptions options) {
         return start(runner, ports, options);
     }
@@ -141,14 +141,9 @@ public final class NamespaceExecutor implements LocalNamespace {
         }
     }
 
-    /** Returns the versions that snapshots and unfinished restores need. Reads the latest version. */
+    /** Returns the versions that snapshots, journals and unfinished restores need. Reads the latest version. */
     public NeededVersions neededVersions() {
-        return call(parts::neededVersions);
-    }
-
-    /** Returns the version above which the journals need the change log, or {@link Long#MAX_VALUE} without a journal. */
-    public long changesNeededAfter() {
-        return call(() -> parts.journals.worker().oldestVersion(parts.runner.latest()));
+        return call(parts.storedHolds::versions);
     }
 
     /** Returns the number that a mount has in keys, or 0 if no call has used the mount yet. */

@@ -68,15 +68,12 @@ import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.txn.History;
-import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeeds;
 import io.nokv.fsmeta.watch.FeedEvents;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -114,6 +111,7 @@ final class NamespaceParts {
     final Transactions transactions;
     final Reclaimer reclaimer;
     final RestoreJobs restores;
+    final StoredHolds storedHolds;
     final Horizons horizons;
     final UploadLeases uploads;
     final BackupHolds holds;
@@ -172,6 +170,7 @@ final class NamespaceParts {
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
+        storedHolds = new StoredHolds(runner, mounts, journalWorker, restores);
         horizons = changeSets.horizons;
         uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons);
         holds = new BackupHolds(runner, expiry, attempts, mounts, this::pinnedVersions);
@@ -240,17 +239,6 @@ final class NamespaceParts {
         View view = viewAt(version);
         held.add(runner.history().retain(view.version(), "comparison"));
         return new TreeSide(mounts.reads(view, mount), directory);
-    }
-
-    NeededVersions neededVersions() {
-        View view = runner.latest();
-        NeededVersions ofSnapshots = Snapshots.needed(view, mounts.own(view));
-        long allFrom = Math.min(ofSnapshots.allFrom(), journals.worker().oldestVersion(view));
-        List<Long> exact = new ArrayList<>(ofSnapshots.exact());
-        for (Mounts.Registered mount : mounts.own(view)) {
-            restores.versions(view, mount).forEach(exact::add);
-        }
-        return new NeededVersions(allFrom, exact);
     }
 
     StoredViews newStoredViews(ViewTable.Gate reading, ViewTable.Gate changing) {

@@ -18,12 +18,9 @@ final class NamespaceStartup {
     }
 
     void resume(ExecutorOptions options) {
+        parts.storedHolds.register();
         if (!parts.runner.isDistributed()) {
             parts.runner.commitLog().observe(parts.feed::committed);
-            // The safe point can move from the first transaction on.
-            parts.snapshots.keepAll();
-            parts.journals.worker().updateHold();
-            parts.restores.keepAll();
         }
         Runnable start = () -> {
             convert();
@@ -41,7 +38,9 @@ final class NamespaceStartup {
             delayedStart.set(start);
             return;
         }
-        parts.restores.awaitAtStartup();
+        if (!parts.runner.isDistributed()) {
+            parts.restores.awaitAtStartup();
+        }
     }
 
     private void convert() {

@@ -34,7 +34,7 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
 
     /** @param engine stores the node's replicas; null unless the runner's executor owns the node's column cache */
     public ClusterTxnRunner(ClusterKv kv, boolean readOnly, @Nullable Engine engine) {
-        super(kv, null);
+        super(kv);
         this.engine = engine;
         this.kv = kv;
         this.readOnly = readOnly;

@@ -2,18 +2,21 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.txn.History;
+import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.kv.TransactionalStore;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.HeldBytes;
-import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.gc.ReadableVersions;
+import io.nokv.kv.gc.VersionRanges;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The holds on the versions of a {@link TransactionalStore}. Thread-safe. */
 final class KvHistory implements History {
-    private record Kept(long version, String holder) {}
-
     private final TransactionalStore kv;
-    private final ConcurrentHashMap<Kept, SafePoint.Hold> kept = new ConcurrentHashMap<>();
 
     KvHistory(TransactionalStore kv) {
         this.kv = kv;
@@ -25,31 +28,14 @@ final class KvHistory implements History {
     }
 
     @Override
-    public Retention retainFrom(long version, String holder) {
-        return kv.hold(new Timestamp(version), holder)::close;
+    public void protect(Supplier<NeededVersions> versions, LongSupplier changesNeededAfter) {
+        kv.protect(
+                new DurableHolds(() -> readable(versions.get()), () -> new Timestamp(changesNeededAfter.getAsLong())));
     }
 
-    @Override
-    public Retention retainWithCommitLog(long version) {
-        return retainFrom(version, SafePoint.LOG_READER);
-    }
-
-    @Override
-    public void keep(long version, String holder) {
-        kept.computeIfAbsent(new Kept(version, holder), _ -> kv.holdExact(new Timestamp(version), holder));
-    }
-
-    @Override
-    public void keepFrom(long version, String holder) {
-        kept.computeIfAbsent(new Kept(version, holder), _ -> kv.hold(new Timestamp(version), holder));
-    }
-
-    @Override
-    public void narrow(long version, String holder) {
-        SafePoint.Hold hold = kept.get(new Kept(version, holder));
-        if (hold != null) {
-            hold.narrowTo(hold.version());
-        }
+    private static ReadableVersions readable(NeededVersions needed) {
+        return new ReadableVersions(new Timestamp(needed.allFrom()),
+                VersionRanges.of(needed.exact().stream().mapToLong(Long::longValue)));
     }
 
     @Override
@@ -60,16 +46,15 @@ final class KvHistory implements History {
     }
 
     @Override
-    public void letGo(long version, String holder) {
-        SafePoint.Hold hold = kept.remove(new Kept(version, holder));
-        if (hold != null) {
-            hold.close();
-        }
-    }
-
-    @Override
     public List<Hold> holds() {
-        return kv.holds().stream().map(hold -> new Hold(hold.version().value(), hold.holder())).toList();
+        DurableHolds durable = kv.versions().durableHolds();
+        Timestamp journals = durable.equals(DurableHolds.UNKNOWN) ? Timestamp.MAX : durable.changesNeededAfter().get();
+        return Stream
+                .concat(kv.holds().stream().map(hold -> new Hold(hold.version().value(), hold.holder())),
+                        journals.equals(Timestamp.MAX)
+                                ? Stream.empty()
+                                : Stream.of(new Hold(journals.value(), "journal")))
+                .sorted(Comparator.comparingLong(Hold::version)).toList();
     }
 
     @Override

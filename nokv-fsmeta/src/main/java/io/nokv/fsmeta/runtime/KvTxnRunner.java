@@ -8,7 +8,6 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.LocalStamp;
-import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -17,11 +16,8 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.backup.RowExport;
 import io.nokv.kv.client.RowReader;
-import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.SafePoint;
-import io.nokv.kv.gc.VersionRanges;
 import io.nokv.lsm.EngineOptions;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,31 +28,16 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     private final History history;
     private final CommitLog commitLog;
 
-    /** Keeps the versions that were readable when the store was opened; empty from the first transaction on. */
-    private final AtomicReference<SafePoint.Hold> opening;
-
     /** Takes over {@code kv}: closing this closes it. */
     public KvTxnRunner(TransactionalStore kv) {
-        this(kv, kv.holdCurrent("opening, until the first transaction"));
-    }
-
-    /** @param opening null for none */
-    KvTxnRunner(TransactionalStore kv, SafePoint.Hold opening) {
         this.kv = kv;
         this.history = new KvHistory(kv);
         this.commitLog = new KvCommitLog(kv);
-        this.opening = new AtomicReference<>(opening);
     }
 
     /** Opens or creates the store in {@code directory}, a path of {@code ports.vfs()}; see {@link LocalKv#open}. */
     public static KvTxnRunner open(String directory, EngineOptions engineOptions, KvOptions options, Ports ports) {
         return new KvTxnRunner(LocalKv.open(directory, engineOptions, options, ports));
-    }
-
-    /** Returns the set with which a store of several servers protects {@code needed}. */
-    public static ReadableVersions readable(NeededVersions needed) {
-        return new ReadableVersions(new Timestamp(needed.allFrom()),
-                VersionRanges.of(needed.exact().stream().mapToLong(Long::longValue)));
     }
 
     /** What lies below. */
@@ -101,18 +82,10 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
         return new KvView(kv::requireOpen, reader, this::latest);
     }
 
-    private void endOpening() {
-        SafePoint.Hold untilNow = opening.getAndSet(null);
-        if (untilNow != null) {
-            untilNow.close();
-        }
-    }
-
     @Override
     public Txn begin(long version) {
         SafePoint.Hold hold = holdFor(new Timestamp(version));
         try {
-            endOpening();
             return new KvTxn(kv, view(kv.readerAt(hold.version())), hold);
         } catch (RuntimeException e) {
             hold.close();
@@ -143,7 +116,6 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     private Txn begin(Supplier<Timestamp> present, Function<Timestamp, RowReader> reader) {
-        endOpening();
         while (true) {
             Timestamp version = present.get();
             try {

@@ -12,7 +12,7 @@ public final class SharedPostgresTxnRunner extends KvTxnRunner implements Peers 
 
     /** Takes over {@code kv}: closing this closes it. */
     public SharedPostgresTxnRunner(SharedPostgresKv kv) {
-        super(kv, null);
+        super(kv);
         this.kv = kv;
     }
 

@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.txn;
 
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The old versions of a store, and the holds that keep them readable. All versions from the safe point on are readable, and below it only those that are
@@ -10,31 +12,16 @@ public interface History {
     /** Keeps exactly {@code version} readable until closed. {@code holder} names the hold in lists. */
     Retention retain(long version, String holder);
 
-    /** Holds the safe point at or below {@code version} until closed, which keeps all later versions too. */
-    Retention retainFrom(long version, String holder);
-
-    /** As {@link #retainFrom}, and also keeps the commit log above {@code version}.  Only for a store with one server. */
-    Retention retainWithCommitLog(long version);
-
     /**
-     * Keeps exactly {@code version} readable until {@link #letGo} of the same two, or else until the store is closed. It is for versions that a stored row
-     * promises. Idempotent.
+     * Lets garbage collection start, and tells it how to read the holds that are stored as rows. Until this call, the store drops no version. The
+     * store calls both functions in each round, until it is closed or this method is called again. A round in which one fails gives up no version.
+     *
+     * @param versions reads the versions that the latest rows need
+     * @param changesNeededAfter reads the version above which the commit log is needed, or {@link Long#MAX_VALUE}
      */
-    void keep(long version, String holder);
+    void protect(Supplier<NeededVersions> versions, LongSupplier changesNeededAfter);
 
-    /** Works as {@link #keep}, but holds the safe point at or below {@code version}. */
-    void keepFrom(long version, String holder);
-
-    /** Makes a hold of {@link #keepFrom} keep only its version; nothing when there is no such hold. */
-    void narrow(long version, String holder);
-
-    /** Ends what {@link #keep} or {@link #keepFrom} began; nothing when there is no such hold. */
-    void letGo(long version, String holder);
-
-    /**
-     * Returns the version below which only held versions are readable. No version is dropped from opening to the first {@link TxnRunner#begin}, so that
-     * the holds of stored rows can be taken before.
-     */
+    /** Returns the version below which only held versions are readable. */
     long safePoint();
 
     /** Returns the start of the retention window: older versions are readable only as long as they are held. */
@@ -42,7 +29,7 @@ public interface History {
         return safePoint();
     }
 
-    /** Returns the holds, the oldest version first. */
+    /** Returns the holds of this process and that of the journals, the oldest version first. */
     default List<Hold> holds() {
         return List.of();
     }

@@ -20,8 +20,8 @@ import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
-import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
@@ -33,6 +33,7 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitLog;
+import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.JournalMark;
 import io.nokv.testing.Await;
@@ -262,7 +263,7 @@ class JournalTest {
     }
 
     /**
-     * Nothing tells this store what the journal needs, so it loses its log as the restore of a cluster does.
+     * This store ignores what the journal needs, so it loses its log as the restore of a cluster does.
      *
      * @param keepsHead whether the version of the journal's head stays readable, so that only the versions of the rows show the change
      */
@@ -274,10 +275,10 @@ class JournalTest {
             fs.node(0).close();
             fs.avoid(0);
             fs.file(ROOT, "lost");
-            assertTrue(fs.node(1).changesNeededAfter() <= start);
-            if (keepsHead) {
-                fs.runner.history().keep(fs.node(1).changesNeededAfter(), "a test");
-            }
+            long head = fs.node(1).neededVersions().allFrom();
+            assertTrue(head <= start);
+            fs.runner.history().protect(() -> new NeededVersions(Long.MAX_VALUE, keepsHead ? List.of(head) : List.of()),
+                    () -> Long.MAX_VALUE);
             TestStore.KV.collect(fs);
             fs.crash(0);
             fs.file(ROOT, "later");
@@ -325,7 +326,7 @@ class JournalTest {
             Await.until("the journal has moved on", () -> {
                 fs.clock.passMillis(11_000);
                 fs.namespace().setQuota("other", ROOT, fs.clock.wallMillis(), 0);
-                return fs.node(0).changesNeededAfter() > version;
+                return fs.node(0).neededVersions().allFrom() > version;
             });
         }
     }

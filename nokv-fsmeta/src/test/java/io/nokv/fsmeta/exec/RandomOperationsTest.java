@@ -36,8 +36,6 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.txn.History;
-import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -138,20 +136,6 @@ class RandomOperationsTest {
 
         private void onAllNodes(Consumer<NamespaceExecutor> action) {
             IntStream.range(0, NODES).mapToObj(fs::node).forEach(action);
-        }
-
-        /** Collects garbage. With several executors, the collector must ask for the versions of snapshots. */
-        private void collect() {
-            List<History.Retention> held = new ArrayList<>();
-            if (fs.spread != null) {
-                NeededVersions needed = fs.namespace().neededVersions();
-                needed.exact().forEach(version -> held.add(fs.runner.history().retain(version, "snapshots")));
-                if (needed.allFrom() != Long.MAX_VALUE) {
-                    held.add(fs.runner.history().retainFrom(needed.allFrom(), "snapshots"));
-                }
-            }
-            store.collect(fs);
-            held.forEach(History.Retention::close);
         }
 
         void operations(int count) {
@@ -435,7 +419,7 @@ class RandomOperationsTest {
                 compareTree(snapshots.remove(oldest), view);
             }
             fs.namespace().retireSnapshot(MOUNT, oldest.rootInode(), oldest.readVersion());
-            collect();
+            store.collect(fs);
             note("retired " + oldest.readVersion());
         }
 

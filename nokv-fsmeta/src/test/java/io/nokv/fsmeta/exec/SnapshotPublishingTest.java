@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
-import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,8 +47,7 @@ class SnapshotPublishingTest {
     }
 
     private List<Long> heldBySnapshots() {
-        return fs.runner.history().holds().stream().filter(hold -> hold.holder().startsWith("snapshot "))
-                .map(History.Hold::version).toList();
+        return fs.namespace().neededVersions().exact();
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.lsm.EngineOptions;
@@ -58,6 +59,12 @@ class AgainstReferenceTest {
     private record Views(View real, View model) {}
 
     private KvTxnRunner open() {
+        KvTxnRunner opened = openStore();
+        opened.store().protect(DurableHolds.NONE);
+        return opened;
+    }
+
+    private KvTxnRunner openStore() {
         if (database != null) {
             return new KvTxnRunner(PostgresKv.open(database, null, 1 << 20, "a test",
                     KvOptions.defaults().withBufferedWrites(1), new Ports(clock, entropy, scheduler, disk), _ -> {}));

@@ -10,21 +10,21 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.ThreadScheduler;
-import io.nokv.fsmeta.txn.ManualClock;
-import io.nokv.fsmeta.txn.SeededEntropy;
-import io.nokv.kv.layout.WriteRecord;
-import io.nokv.kv.postgres.SharedPostgresKv;
-import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.NeededVersions;
+import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.postgres.PostgresKv;
+import io.nokv.kv.postgres.SharedPostgresKv;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -88,13 +88,9 @@ class KeptVersionsTest {
                     KvOptions.defaults(), ports, _ -> {}));
             case ACTIVE_SERVERS -> postgres.join().runner();
         };
-        if (store == Store.ACTIVE_SERVERS) {
-            postgres.get(0).kv().protectSnapshots(
-                    () -> KvTxnRunner.readable(new NeededVersions(Long.MAX_VALUE, List.copyOf(snapshots.keySet()))));
-        } else {
-            snapshots.keySet().forEach(version -> runner.history().keep(version, "a test"));
-        }
-        runner.begin().close();
+        (store == Store.ACTIVE_SERVERS ? postgres.get(0).runner() : runner).history()
+                .protect(() -> new NeededVersions(Long.MAX_VALUE, List.copyOf(snapshots.keySet())),
+                        () -> Long.MAX_VALUE);
     }
 
     private void restart() {
@@ -123,14 +119,10 @@ class KeptVersionsTest {
 
     private void snapshot(long version, Map<String, String> rows) {
         snapshots.put(version, rows);
-        if (store != Store.ACTIVE_SERVERS) {
-            runner.history().keep(version, "a test");
-        }
     }
 
     private void retire(long version) {
         snapshots.remove(version);
-        runner.history().letGo(version, "a test");
     }
 
     private static byte[] key(int number) {

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.txn.StoreUnderTest;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunnerConformance;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
 
@@ -24,6 +25,10 @@ class KvTxnRunnerTest implements TxnRunnerConformance {
         private final ThreadScheduler scheduler = new ThreadScheduler(1);
         final KvTxnRunner runner = KvTxnRunner.open("data", EngineOptions.defaults(), KvOptions.defaults(),
                 new Ports(clock, new SeededEntropy(1), scheduler, new MemVfs()));
+
+        LocalStore() {
+            runner.store().protect(DurableHolds.NONE);
+        }
 
         @Override
         public TxnRunner runner() {

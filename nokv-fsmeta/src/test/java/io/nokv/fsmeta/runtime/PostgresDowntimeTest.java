@@ -16,7 +16,7 @@ import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.gc.ReadableVersions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.kv.postgres.PostgresKv;
@@ -62,13 +62,14 @@ class PostgresDowntimeTest {
         Ports ports = new Ports(clock, new SystemEntropy(), fixture.scheduler, null);
         if (mode == Mode.EXCLUSIVE) {
             PostgresKv kv = PostgresKv.open(fixture.database, null, 0, "a test", KvOptions.defaults(), ports, _ -> {});
+            kv.protect(DurableHolds.NONE);
             store = kv;
             collectGarbage = kv::collectGarbage;
         } else {
             SharedPostgresKv kv = SharedPostgresKv.open(fixture.database, null,
                     new SharedOptions("a test", "127.0.0.1:1", MINUTE_MILLIS / 2, clock), KvOptions.defaults(), ports,
                     _ -> {});
-            kv.protectSnapshots(() -> ReadableVersions.NONE);
+            kv.protect(DurableHolds.NONE);
             store = kv;
             collectGarbage = kv::collectGarbage;
         }

@@ -23,6 +23,7 @@ import io.nokv.kv.backup.IncrementalBackup;
 import io.nokv.kv.backup.LayerStore;
 import io.nokv.kv.backup.RowExport;
 import io.nokv.kv.backup.SliceIndex;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.lsm.Engine;
@@ -133,6 +134,7 @@ final class PostgresExportTest {
                         .openStore(address -> PostgresKv.open(address, null, 1 << 20, "a test",
                                 KvOptions.defaults().withRetentionMillis(1), ports(scheduler), _ -> {})))) {
             PostgresKv kv = (PostgresKv) runner.store();
+            kv.protect(DurableHolds.NONE);
             Map<Long, List<String>> expected = new TreeMap<>();
             long gone = changeAtRandom(runner);
             for (int i = 1; i <= 30; i++) {

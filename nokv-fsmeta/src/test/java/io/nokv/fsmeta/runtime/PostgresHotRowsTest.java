@@ -19,7 +19,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.gc.ReadableVersions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.kv.postgres.PostgresKv;
@@ -71,13 +71,14 @@ class PostgresHotRowsTest {
         if (active) {
             SharedPostgresKv kv = SharedPostgresKv.open(relay.address(fixture.database), null,
                     new SharedOptions("a test", "127.0.0.1:1", 600_000, clock), KvOptions.defaults(), ports, _ -> {});
-            kv.protectSnapshots(() -> ReadableVersions.NONE);
+            kv.protect(DurableHolds.NONE);
             store = kv;
             runner = new SharedPostgresTxnRunner(kv);
             collectGarbage = kv::collectGarbage;
         } else {
             PostgresKv kv = PostgresKv.open(relay.address(fixture.database), null, 1 << 20, "a test",
                     KvOptions.defaults(), ports, _ -> {});
+            kv.protect(DurableHolds.NONE);
             store = kv;
             runner = new KvTxnRunner(kv);
             collectGarbage = kv::collectGarbage;

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunnerConformance;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.testing.Tier;
@@ -97,6 +98,7 @@ class PostgresTxnRunnerTest implements TxnRunnerConformance {
                     new Ports(clock, new SeededEntropy(1), scheduler, null), reason -> {
                         throw new AssertionError(reason);
                     });
+            kv.protect(DurableHolds.NONE);
             runner = new KvTxnRunner(kv);
         }
 

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
 import java.sql.SQLException;
@@ -71,6 +72,7 @@ final class RelayedStore implements AutoCloseable {
         stopped = new CompletableFuture<>();
         kv = PostgresKv.open(address, null, 1 << 20, "a test", KvOptions.defaults(),
                 new Ports(clock, new SystemEntropy(), scheduler, null), stopped::complete);
+        kv.protect(DurableHolds.NONE);
         runner = new KvTxnRunner(kv);
     }
 

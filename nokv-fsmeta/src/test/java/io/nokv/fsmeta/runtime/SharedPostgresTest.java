@@ -35,6 +35,7 @@ import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.testing.Await;
@@ -331,10 +332,10 @@ class SharedPostgresTest {
             assertEquals(held, second.runner().viewAt(held).versionOf(key("row")));
             assertEquals(1, stores.count("SELECT count(*) FROM nokv.past"));
         }
-        first.kv().protectSnapshots(() -> KvTxnRunner.readable(new NeededVersions(Long.MAX_VALUE, List.of(held))));
+        first.runner().history().protect(() -> new NeededVersions(Long.MAX_VALUE, List.of(held)), () -> Long.MAX_VALUE);
         stores.collect();
         assertEquals(held, second.runner().viewAt(held).versionOf(key("row")));
-        first.kv().protectSnapshots(() -> ReadableVersions.NONE);
+        first.kv().protect(DurableHolds.NONE);
         stores.collect();
         assertEquals(0, stores.count("SELECT count(*) FROM nokv.past"));
     }
@@ -344,7 +345,7 @@ class SharedPostgresTest {
         long begun = first.runner().readVersion();
         long read = commit(put(first.runner(), "read"));
         commit(put(second.runner(), "unread"));
-        first.kv().protectChangeLog(() -> new Timestamp(read));
+        first.kv().protect(new DurableHolds(() -> ReadableVersions.NONE, () -> new Timestamp(read)));
         clock.passMillis(3 * KvOptions.defaults().retentionMillis());
         stores.collect();
         assertFails(FailureCode.VERSION_TOO_OLD, () -> changes(third.runner(), begun));

@@ -6,6 +6,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.StoreUnderTest;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -14,6 +15,8 @@ import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
 import io.nokv.testing.Tier;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 
 /** The contract of a store, with transactions and views taken from two active servers in turn. {@link SharedPostgresTest} is the short test. */
@@ -59,6 +62,12 @@ class SharedPostgresTxnRunnerTest implements TxnRunnerConformance {
 
         private TxnRunner next() {
             return stores.get(turn.incrementAndGet() % 2).runner();
+        }
+
+        /** The leader pulls the holds. */
+        @Override
+        public void protect(Supplier<NeededVersions> versions, LongSupplier changesNeededAfter) {
+            stores.get(0).runner().history().protect(versions, changesNeededAfter);
         }
 
         @Override

@@ -6,7 +6,7 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.kv.KvOptions;
-import io.nokv.kv.gc.ReadableVersions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.SharedOptions;
 import io.nokv.kv.postgres.SharedPostgresKv;
@@ -55,7 +55,7 @@ public final class SharedStores implements AutoCloseable {
             SharedPostgresKv kv = SharedPostgresKv.open(relay.address(database), null,
                     new SharedOptions("server " + servers.size(), "127.0.0.1:1", leaseMillis, versionClock),
                     KvOptions.defaults(), ports(), stopped::complete);
-            kv.protectSnapshots(() -> ReadableVersions.NONE);
+            kv.protect(DurableHolds.NONE);
             servers.add(new Server(kv, new SharedPostgresTxnRunner(kv), relay, stopped));
             return servers.getLast();
         } catch (RuntimeException e) {

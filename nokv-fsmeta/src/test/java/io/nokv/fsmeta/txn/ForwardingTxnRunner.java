@@ -3,6 +3,8 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.Rows;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A store between the namespace and the real one that changes nothing: subclasses override what they are about, in the
@@ -46,13 +48,8 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     }
 
     @Override
-    public void keep(long version, String holder) {
-        store.history().keep(version, holder);
-    }
-
-    @Override
-    public void letGo(long version, String holder) {
-        store.history().letGo(version, holder);
+    public void protect(Supplier<NeededVersions> versions, LongSupplier changesNeededAfter) {
+        store.history().protect(versions, changesNeededAfter);
     }
 
     @Override
@@ -63,26 +60,6 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     @Override
     public long retainedFrom() {
         return store.history().retainedFrom();
-    }
-
-    @Override
-    public Retention retainFrom(long version, String holder) {
-        return store.history().retainFrom(version, holder);
-    }
-
-    @Override
-    public Retention retainWithCommitLog(long version) {
-        return store.history().retainWithCommitLog(version);
-    }
-
-    @Override
-    public void keepFrom(long version, String holder) {
-        store.history().keepFrom(version, holder);
-    }
-
-    @Override
-    public void narrow(long version, String holder) {
-        store.history().narrow(version, holder);
     }
 
     @Override

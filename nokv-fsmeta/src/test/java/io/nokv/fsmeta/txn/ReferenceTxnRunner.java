@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,9 +43,6 @@ public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
         }
     }
 
-    /** The identity of holds that have none of their own. */
-    private static final Object KEPT = new Object();
-
     private final Ports ports;
     private final ReentrantLock lock = new ReentrantLock();
     private final NavigableMap<byte[], NavigableMap<Long, Cell>> rows = new TreeMap<>(Bytes.ORDER);
@@ -55,10 +53,12 @@ public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
     private long lastVersion;
     private long safePoint;
     private Set<Long> kept = Set.of();
+    private Supplier<NeededVersions> needed = () -> new NeededVersions(0, List.of());
+    private LongSupplier changesNeededAfter = () -> 0;
     private long forgotten;
     private boolean closed;
 
-    private record Hold(long version, String holder, Object identity, boolean isExact) {}
+    private record Hold(long version, Object identity) {}
 
     public ReferenceTxnRunner(Ports ports) {
         this.ports = ports;
@@ -127,44 +127,23 @@ public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
         }
     }
 
-    private Retention add(Hold hold) {
+    @Override
+    public Retention retain(long version, String holder) {
+        Hold hold = new Hold(version, new Object());
         return locked(() -> {
-            requireReadable(hold.version, hold.isExact);
+            requireReadable(version, true);
             holds.add(hold);
             return () -> locked(() -> holds.remove(hold));
         });
     }
 
     @Override
-    public Retention retain(long version, String holder) {
-        return add(new Hold(version, holder, new Object(), true));
-    }
-
-    @Override
-    public Retention retainFrom(long version, String holder) {
-        return add(new Hold(version, holder, new Object(), false));
-    }
-
-    @Override
-    public Retention retainWithCommitLog(long version) {
-        return retainFrom(version, "journal");
-    }
-
-    /** By version and holder, whichever object asks. */
-    @Override
-    public void keep(long version, String holder) {
-        add(new Hold(version, holder, KEPT, true));
-    }
-
-    @Override
-    public void keepFrom(long version, String holder) {
-        add(new Hold(version, holder, KEPT, false));
-    }
-
-    @Override
-    public void narrow(long version, String holder) {
-        locked(() -> holds.remove(new Hold(version, holder, KEPT, false))
-                && holds.add(new Hold(version, holder, KEPT, true)));
+    public void protect(Supplier<NeededVersions> versions, LongSupplier changesNeededAfter) {
+        locked(() -> {
+            this.needed = versions;
+            this.changesNeededAfter = changesNeededAfter;
+            return null;
+        });
     }
 
     @Override
@@ -176,12 +155,6 @@ public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
                             key.length + (cell.value == null ? 0 : cell.value.length))));
             return estimate.result();
         });
-    }
-
-    @Override
-    public void letGo(long version, String holder) {
-        locked(() -> holds
-                .removeIf(hold -> hold.identity == KEPT && hold.version == version && hold.holder.equals(holder)));
     }
 
     @Override
@@ -203,10 +176,12 @@ public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
     public void collect() {
         long now = readVersion();
         locked(() -> {
-            safePoint = holds.stream().filter(hold -> !hold.isExact).mapToLong(Hold::version).reduce(now, Math::min);
-            kept = holds.stream().map(Hold::version).collect(Collectors.toSet());
-            changes.headMap(now, true).clear();
-            forgotten = now;
+            NeededVersions stored = needed.get();
+            forgotten = Math.max(forgotten, Math.min(now, changesNeededAfter.getAsLong()));
+            kept = Stream.concat(holds.stream().map(Hold::version), stored.exact().stream())
+                    .filter(version -> version >= safePoint || kept.contains(version)).collect(Collectors.toSet());
+            safePoint = Math.max(safePoint, Math.min(now, stored.allFrom()));
+            changes.headMap(forgotten, true).clear();
             for (NavigableMap<Long, Cell> versions : rows.values()) {
                 Set<Long> seen = Stream.concat(kept.stream(), Stream.of(safePoint)).map(versions::floorKey)
                         .collect(Collectors.toSet());

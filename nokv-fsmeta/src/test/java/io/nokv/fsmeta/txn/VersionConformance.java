@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -146,7 +147,7 @@ public interface VersionConformance {
             long early = put(store.runner(), "a", "1");
             put(store.runner(), "b", "1");
             long kept = put(store.runner(), "a", "2");
-            History.Retention retention = store.runner().history().retainFrom(kept, "a test");
+            protect(store, kept, List.of());
             put(store.runner(), "a", "3");
             try (Txn txn = store.runner().begin()) {
                 txn.delete(bytes("b"));
@@ -157,7 +158,7 @@ public interface VersionConformance {
             assertTrue(store.runner().history().safePoint() <= kept, "not past what is retained");
             assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(early));
             assertEquals(List.of("a=2", "b=1"), rows(store.runner().viewAt(kept), "a", null, false));
-            retention.close();
+            protect(store, Long.MAX_VALUE, List.of());
             store.collect();
             assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(kept));
             assertEquals(List.of("a=3"), rows(store.runner().latest(), "a", null, false));
@@ -194,7 +195,6 @@ public interface VersionConformance {
                     assertFails(FailureCode.VERSION_TOO_OLD, () -> runner.viewAt(dropped));
                     assertFails(FailureCode.VERSION_TOO_OLD, () -> runner.history().retain(dropped, "late").close());
                 }
-                assertFails(FailureCode.VERSION_TOO_OLD, () -> runner.history().retainFrom(first, "late").close());
                 try (Txn txn = runner.begin(first)) {
                     assertEquals("1", text(txn.get(bytes("a"))));
                     txn.put(bytes("c"), bytes("lost update"));
@@ -229,19 +229,38 @@ public interface VersionConformance {
     default void aKeptVersionStaysUntilItIsLetGo() {
         try (StoreUnderTest store = open()) {
             long version = put(store.runner(), "a", "1");
-            store.runner().history().keep(version, "a promise");
-            store.runner().history().keep(version, "a promise");
-            store.runner().history().retain(version, "a promise").close();
-            store.runner().history().letGo(version, "another's");
+            protect(store, Long.MAX_VALUE, List.of(version));
+            store.runner().history().retain(version, "a reader").close();
             put(store.runner(), "a", "2");
             store.collect();
             assertEquals("1", text(store.runner().viewAt(version).get(bytes("a"))));
-            store.runner().history().letGo(version, "a promise");
-            store.runner().history().letGo(version, "a promise");
+            protect(store, Long.MAX_VALUE, List.of());
             store.collect();
             assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(version));
-            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().history().keep(version, "too late"));
+            protect(store, version, List.of(version));
+            store.collect();
+            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(version));
         }
+    }
+
+    @Test
+    default void aFailingPullGivesUpNoVersion() {
+        try (StoreUnderTest store = open()) {
+            long version = put(store.runner(), "a", "1");
+            put(store.runner(), "a", "2");
+            store.runner().history().protect(() -> {
+                throw new NokvException(FailureCode.OVERLOADED, "the rows are unavailable");
+            }, () -> Long.MAX_VALUE);
+            assertFails(FailureCode.OVERLOADED, store::collect);
+            assertEquals("1", text(store.runner().viewAt(version).get(bytes("a"))));
+            protect(store, Long.MAX_VALUE, List.of());
+            store.collect();
+            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(version));
+        }
+    }
+
+    private static void protect(StoreUnderTest store, long allFrom, List<Long> exact) {
+        store.runner().history().protect(() -> new NeededVersions(allFrom, exact), () -> Long.MAX_VALUE);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.nokv.kv.cluster;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.control.route.Router;
@@ -247,7 +248,7 @@ final class GarbageCollection {
         // In this order: a snapshot that is being taken has a hold until its row is there.
         ReadableVersions needed = now.leases.values().stream().map(Lease::held)
                 .reduce(ReadableVersions.from(retained()), ReadableVersions::union);
-        needed = needed.union(host.neededVersions());
+        needed = needed.union(holds.durableHolds().versions().get());
         // A lock that is written after this belongs to a commit above the candidate, whose record therefore stays.
         for (Timestamp lock : oldestLock.ask(Timestamp.MAX, true, patience).byStore()) {
             needed = needed.union(ReadableVersions.from(lock.previous()));
@@ -264,7 +265,16 @@ final class GarbageCollection {
         ReadableVersions readable = holds.readable();
         // In this order: a journal that starts later needs no change up to this version.
         Timestamp retained = retained();
-        Timestamp changesUpTo = Timestamp.min(retained, Timestamp.max(readable.safePoint(), host.changesNeededAfter()));
+        Timestamp changesUpTo = Timestamp.min(retained, Timestamp.max(readable.safePoint(), changesNeededAfter()));
         return region -> region.collectGarbage(readable, changesUpTo);
+    }
+
+    private Timestamp changesNeededAfter() {
+        try {
+            return holds.durableHolds().changesNeededAfter().get();
+        } catch (NokvException _) {
+            // The log then stays down to the safe point, which the journals hold.
+            return Timestamp.ZERO;
+        }
     }
 }

@@ -19,7 +19,6 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.backup.SharedDestination;
 import io.nokv.kv.gc.GarbageScan;
 import io.nokv.kv.gc.Lifetimes;
-import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.SpaceRecovery;
 import io.nokv.kv.gc.TimestampFence;
 import io.nokv.kv.gc.VersionFilter;
@@ -79,14 +78,6 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         /** Returns whether the coordinator misses the heartbeats of a node; false if that is unknown. Does not wait. */
         default boolean isUnreachable(long node) {
             return false;
-        }
-
-        /** Returns the versions that snapshots and other durable holds need, read at a fresh version. */
-        ReadableVersions neededVersions();
-
-        /** Returns the version above which journals need the change log, or an earlier one if that is unknown. May wait. */
-        default Timestamp changesNeededAfter() {
-            return Timestamp.MAX;
         }
 
         /** Returns why rows and messages of this release's format may not be used yet, or null if they may. May wait. */

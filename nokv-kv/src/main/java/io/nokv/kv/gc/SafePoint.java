@@ -18,9 +18,6 @@ import java.util.stream.LongStream;
 
 /** The readable versions of a store, and the holds that keep versions readable. Thread-safe. */
 public final class SafePoint {
-    /** The holder whose holds also keep the change log above their versions. */
-    public static final String LOG_READER = "journal";
-
     /** Makes the second state durable in place of the first. */
     private final BiConsumer<SafePoints, SafePoints> save;
     private final FairMutex advancing;
@@ -30,10 +27,15 @@ public final class SafePoint {
     private final TreeSet<Hold> holds = new TreeSet<>(
             Comparator.comparing(Hold::version).thenComparingLong(hold -> hold.id));
     private long nextId;
+    /** The target of the running {@link #pullAndAdvance}, or zero. */
+    private Timestamp pullingFor = Timestamp.ZERO;
+    /** The versions of the holds below {@link #pullingFor} that were closed during the pull. */
+    private ReadableVersions closedDuringPull = ReadableVersions.NONE;
 
     /** The set that is being made durable. A hold outside it comes too late. */
     private ReadableVersions pending;
     private volatile SafePoints published;
+    private volatile DurableHolds durable = DurableHolds.UNKNOWN;
     /** Whether the last save failed, so that the stored state is unknown. Guarded by {@link #advancing}. */
     private boolean isUnsure;
 
@@ -149,26 +151,55 @@ public final class SafePoint {
     public ReadableVersions advance(ReadableVersions wanted) {
         advancing.acquire();
         try {
-            ReadableVersions target;
-            guard.lock();
-            try {
-                target = pending.intersect(wanted.union(held()));
-                pending = target;
-            } finally {
-                guard.unlock();
-            }
-            SafePoints next = published.advancedTo(target);
-            if (!next.equals(published)) {
-                SafePoints stored = isUnsure ? SafePoints.NONE : published;
-                isUnsure = true;
-                save.accept(stored, next);
-                isUnsure = false;
-                published = next;
-            }
-            return target;
+            return shrinkTo(wanted);
         } finally {
             advancing.release();
         }
+    }
+
+    /**
+     * Works as {@link #advance(Timestamp)}, but also keeps the versions of the {@link DurableHolds}. A store with one server collects garbage this way.
+     * A hold that is closed meanwhile still counts, because the pull may have missed the row that has replaced it.
+     */
+    public ReadableVersions pullAndAdvance(Timestamp wanted) {
+        advancing.acquire();
+        try {
+            setPullTarget(wanted);
+            return shrinkTo(ReadableVersions.from(wanted).union(durable.versions().get()));
+        } finally {
+            setPullTarget(Timestamp.ZERO);
+            advancing.release();
+        }
+    }
+
+    private void setPullTarget(Timestamp wanted) {
+        guard.lock();
+        try {
+            pullingFor = wanted;
+            closedDuringPull = ReadableVersions.NONE;
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    private ReadableVersions shrinkTo(ReadableVersions wanted) {
+        ReadableVersions target;
+        guard.lock();
+        try {
+            target = pending.intersect(wanted.union(held()).union(closedDuringPull));
+            pending = target;
+        } finally {
+            guard.unlock();
+        }
+        SafePoints next = published.advancedTo(target);
+        if (!next.equals(published)) {
+            SafePoints stored = isUnsure ? SafePoints.NONE : published;
+            isUnsure = true;
+            save.accept(stored, next);
+            isUnsure = false;
+            published = next;
+        }
+        return target;
     }
 
     /** Returns the holds, oldest version first. */
@@ -181,10 +212,13 @@ public final class SafePoint {
         }
     }
 
-    /** Returns the version above which a {@link #LOG_READER} needs the change log, or {@link Timestamp#MAX}. */
-    public Timestamp changesNeededAfter() {
-        return holds().stream().filter(hold -> hold.holder().equals(LOG_READER)).map(Hold::version)
-                .reduce(Timestamp.MAX, Timestamp::min);
+    /** Sets how garbage collection reads the durable holds. */
+    public void protect(DurableHolds source) {
+        durable = source;
+    }
+
+    public DurableHolds durableHolds() {
+        return durable;
     }
 
     /** A hold on one version, or on a set of versions. */
@@ -232,7 +266,9 @@ public final class SafePoint {
         public void close() {
             guard.lock();
             try {
-                holds.remove(this);
+                if (holds.remove(this) && version.isBefore(pullingFor)) {
+                    closedDuringPull = closedDuringPull.union(versions());
+                }
             } finally {
                 guard.unlock();
             }

@@ -173,8 +173,8 @@ public final class PostgresKv extends LeasedStore {
         requireOpen();
         commits.cleanUpSoon();
         Timestamp retained = retainedFrom();
-        ReadableVersions readable = safePoint.advance(ReadableVersions.from(retained));
-        Timestamp oldest = Timestamp.min(retained, safePoint.changesNeededAfter());
+        ReadableVersions readable = safePoint.pullAndAdvance(retained);
+        Timestamp oldest = Timestamp.min(retained, safePoint.durableHolds().changesNeededAfter().get());
         // A fail-over of the database may have lost what was stored.
         garbage.collect(readable, stored.narrow(readable));
         if (oldest.isAfter(forgotten)) {

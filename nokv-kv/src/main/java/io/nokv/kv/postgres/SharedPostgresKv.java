@@ -9,12 +9,10 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.Staging;
 import io.nokv.kv.client.RowReader;
-import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.store.CommitListener;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +34,6 @@ public final class SharedPostgresKv extends LeasedStore {
     private final LargeTransactions commits;
     private final Staging staging;
     private final KnownRows noCache = new KnownRows(0);
-    private volatile @Nullable Supplier<ReadableVersions> snapshots;
-    private volatile Supplier<Timestamp> logReaders = () -> Timestamp.MAX;
 
     private SharedPostgresKv(SharedLease lease, KvOptions options) {
         super(lease);
@@ -80,22 +76,11 @@ public final class SharedPostgresKv extends LeasedStore {
         commits.start(tasks);
     }
 
-    /** Keeps the change log above the version that {@code neededAfter} reads. Call it before {@link #protectSnapshots}. */
-    public void protectChangeLog(Supplier<Timestamp> neededAfter) {
-        logReaders = neededAfter;
-    }
-
-    /** Lets the safe point move. {@code needed} reads the versions that snapshots and other durable holds need. */
-    public void protectSnapshots(Supplier<ReadableVersions> needed) {
-        snapshots = needed;
-    }
-
     /** Runs this server's part of a round of garbage collection. Also runs periodically. */
     public void collectGarbage() {
         requireOpen();
-        Supplier<ReadableVersions> needed = snapshots;
-        if (needed != null && lease.leads()) {
-            safePoint.collect(needed, logReaders);
+        if (lease.leads()) {
+            safePoint.collect();
             claims.collect();
             commits.cleanUpSoon();
         } else {

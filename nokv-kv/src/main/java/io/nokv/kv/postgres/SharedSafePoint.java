@@ -3,7 +3,6 @@ package io.nokv.kv.postgres;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.SafePoint;
-import java.util.function.Supplier;
 
 /**
  * The readable versions of several active servers. Each reports the versions that it needs. The leader proposes to keep these and those of all
@@ -47,19 +46,14 @@ final class SharedSafePoint {
         return Timestamp.min(Timestamp.ofMillis(lease.lifetimes().now() - retentionMillis), versions.settled());
     }
 
-    /**
-     * Proposes a safe point and deletes garbage.
-     *
-     * @param snapshots reads the versions that snapshots need, at a fresh version
-     * @param logReaders reads the version above which the change log is needed
-     */
-    void collect(Supplier<ReadableVersions> snapshots, Supplier<Timestamp> logReaders) {
+    /** Proposes a safe point and deletes garbage. */
+    void collect() {
         var _ = versions.fresh();
         report();
         // In this order: the transaction that publishes a snapshot holds its version until it has committed.
         ReadableVersions needed = ofAllServers("needed", "oldest");
-        ReadableVersions proposal = stored.narrow(needed.union(snapshots.get()));
-        Timestamp forgotten = Timestamp.min(retained(), logReaders.get());
+        ReadableVersions proposal = stored.narrow(needed.union(local.durableHolds().versions().get()));
+        Timestamp forgotten = Timestamp.min(retained(), local.durableHolds().changesNeededAfter().get());
         var _ = lease.query(new Query(StoreRow.update("forgotten = greatest(forgotten, ?)") + " RETURNING 1",
                 forgotten.value()), _ -> true);
         report();

@@ -21,9 +21,12 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.backup.BackupReader;
 import io.nokv.kv.backup.IncrementalBackup;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.HeldBytes;
+import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.gc.VersionRanges;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.WriteSet;
@@ -132,11 +135,12 @@ class ClusterRetentionTest {
     @Test
     void aServerThatBecomesAClusterKeepsItsSnapshots() {
         cluster = new MemoryCluster(1, SHORT, prepared -> {
-            try (LocalKv alone = prepared.node(1).openAlone(); SafePoint.Hold opening = alone.holdCurrent("a test")) {
+            try (LocalKv alone = prepared.node(1).openAlone()) {
                 write(alone, prepared);
-                // The hold is never closed: the store may collect garbage until it is closed itself.
-                var _ = alone.holdExact(snapshot, "the snapshot");
-                opening.narrowTo(Timestamp.ZERO);
+                alone.protect(new DurableHolds(
+                        () -> new ReadableVersions(Timestamp.MAX,
+                                VersionRanges.between(snapshot.value(), snapshot.value())),
+                        () -> Timestamp.MAX));
                 Await.until("the safe point to pass", () -> alone.advanceSafePoint().isAfter(last));
             }
             prepared.snapshot = Timestamp.MAX;

@@ -9,6 +9,7 @@ import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.gc.VersionRanges;
@@ -89,6 +90,7 @@ public final class MemoryNode implements KvNode.Host {
                         LongStream.generate(() -> 100 + (ports.entropy().nextLong() >>> 17)).limit(count).toArray())));
         raft.bootstrap(new RegionDescriptor(1, KeyRange.ALL, RegionEpoch.FIRST,
                 members.stream().map(member -> new Peer(member, member)).toList())).await();
+        kv.store().protect(new DurableHolds(this::neededVersions, this::changesNeededAfter));
         kv.start(raft);
         up = true;
     }
@@ -159,14 +161,12 @@ public final class MemoryNode implements KvNode.Host {
         return cluster.cutOff.contains(id);
     }
 
-    @Override
-    public ReadableVersions neededVersions() {
+    private ReadableVersions neededVersions() {
         return new ReadableVersions(cluster.snapshot,
                 VersionRanges.of(cluster.exact.stream().mapToLong(Long::longValue)));
     }
 
-    @Override
-    public Timestamp changesNeededAfter() {
+    private Timestamp changesNeededAfter() {
         cluster.journalQueries.incrementAndGet();
         return cluster.journal;
     }

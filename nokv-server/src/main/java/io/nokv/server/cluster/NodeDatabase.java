@@ -3,8 +3,6 @@ package io.nokv.server.cluster;
 import io.grpc.Channel;
 import io.grpc.InsecureChannelCredentials;
 import io.nokv.base.error.Closer;
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemEntropy;
@@ -20,17 +18,13 @@ import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.coordinator.CoordinatorOptions;
 import io.nokv.control.node.ControlNode;
 import io.nokv.control.rpc.NodeCalls;
-import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.LeaderHints;
 import io.nokv.fsmeta.grpc.PassedCalls;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
-import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineStats;
@@ -425,27 +419,6 @@ final class NodeDatabase implements OpenDatabase {
         @Override
         public boolean isNamespaceOpen() {
             return namespace.executor().ifOpen() != null;
-        }
-
-        @Override
-        public ReadableVersions neededVersions() {
-            try {
-                return KvTxnRunner.readable(namespace.executor().get().neededVersions());
-            } catch (NamespaceException e) {
-                throw new NokvException(FailureCode.OVERLOADED,
-                        "cannot determine the versions of snapshots for garbage collection: " + e.getMessage(), e);
-            }
-        }
-
-        @Override
-        public Timestamp changesNeededAfter() {
-            NamespaceExecutor executor = namespace.executor().ifOpen();
-            try {
-                return executor == null ? Timestamp.ZERO : new Timestamp(executor.changesNeededAfter());
-            } catch (NamespaceException _) {
-                // The log then stays down to the safe point, which the journals hold.
-                return Timestamp.ZERO;
-            }
         }
 
         @Override

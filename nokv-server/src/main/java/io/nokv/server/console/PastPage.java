@@ -37,8 +37,6 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
 
     record Log(String name, long bytes) {}
 
-    private static final String OF_SNAPSHOT = "snapshot ";
-
     /** @param namespace as the user has it */
     static PastPage of(LocalNamespace namespace, long retentionMillis, boolean administrator,
             List<History.Hold> holds, EngineStats store) {
@@ -55,8 +53,7 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
         return new PastPage(retentionMillis, System.currentTimeMillis(), millis(namespace.safePoint()), snapshots,
                 !administrator
                         ? null
-                        : holds.stream().filter(hold -> !hold.holder().startsWith(OF_SNAPSHOT))
-                                .map(hold -> new Reader(hold.holder(), millis(hold.version()))).toList(),
+                        : holds.stream().map(hold -> new Reader(hold.holder(), millis(hold.version()))).toList(),
                 !administrator
                         ? null
                         : store.snapshots().stream().map(one -> new Reader(one.owner(), one.sinceMillis())).toList(),

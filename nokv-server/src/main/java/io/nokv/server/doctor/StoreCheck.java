@@ -9,7 +9,7 @@ import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.runtime.SharedPostgresTxnRunner;
 import io.nokv.kv.KvOptions;
-import io.nokv.kv.gc.ReadableVersions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.kv.postgres.ScratchSchema;
 import io.nokv.kv.postgres.SharedOptions;
@@ -149,6 +149,7 @@ final class StoreCheck {
         begin("creating the tables");
         StoreContract contract;
         PostgresKv kv = openAlone();
+        kv.protect(DurableHolds.NONE);
         try (KvTxnRunner runner = new KvTxnRunner(kv)) {
             contract = new StoreContract("one/", runner, runner, kv::collectGarbage);
             runClauses("one server", contract);
@@ -220,7 +221,7 @@ final class StoreCheck {
     private SharedPostgresKv join() {
         SharedPostgresKv kv = SharedPostgresKv.open(scratch.address(), store.password(), SharedOptions.of(PLACE, ""),
                 OPTIONS, ports, _ -> {});
-        kv.protectSnapshots(() -> ReadableVersions.NONE);
+        kv.protect(DurableHolds.NONE);
         return kv;
     }
 

@@ -1,17 +1,12 @@
 package io.nokv.server.peer;
 
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Ports;
-import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.forward.ForwardingNamespace;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.kv.postgres.SharedPostgresKv;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The namespace of one active server, connected to the others. Closing it leaves the store and the executor open. Thread-safe. */
@@ -44,20 +39,9 @@ public final class ActiveNamespace implements AutoCloseable {
         rowLocks = locks;
         executor.rowLocks().connect(locks::call);
         kv.marks().listen(peers::disconnectDeparted);
-        kv.protectChangeLog(() -> new Timestamp(forCollection(executor::changesNeededAfter)));
-        kv.protectSnapshots(() -> KvTxnRunner.readable(forCollection(executor::neededVersions)));
         executor.whenUsersChange(peers::reportChangedUsers);
         port.serve(kv.id(), executor);
         return new ForwardingNamespace(() -> executor, () -> true, peers, ports.entropy());
-    }
-
-    private static <T> T forCollection(Supplier<T> needed) {
-        try {
-            return needed.get();
-        } catch (NamespaceException e) {
-            throw new NokvException(FailureCode.OVERLOADED,
-                    "cannot determine the versions of snapshots for garbage collection: " + e.getMessage(), e);
-        }
     }
 
     /** Idempotent. */

@@ -80,13 +80,9 @@ public final class JournalService implements Journals {
         requireBetween("the size limit of a journal", maxBytes, 0, Long.MAX_VALUE);
         return changing.pass(() -> {
             runner.requireCurrentFormat("a journal");
-            // Holds the first version of the journal until the worker does.
-            try (Txn _ = runner.begin()) {
-                parts.mounts.change(mount, txn -> store(txn, mount,
-                        retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
-                        maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes));
-                parts.worker.updateHold();
-            }
+            parts.mounts.change(mount, txn -> store(txn, mount,
+                    retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
+                    maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes));
             return reads.require(runner.latest(), mount).info();
         });
     }

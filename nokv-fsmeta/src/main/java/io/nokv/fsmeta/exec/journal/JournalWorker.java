@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.journal;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -18,7 +17,6 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.ConsumerRecord;
 import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.JournalSettings;
-import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -28,11 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The background work of the journals whose mounts this node leads: it resolves commits, advances consumers, enforces the retention, and deletes what
- * was dropped. It also keeps the versions readable that are not resolved yet. Thread-safe.
+ * was dropped. Thread-safe.
  */
 public final class JournalWorker {
     private static final System.Logger LOG = System.getLogger(JournalWorker.class.getName());
@@ -74,9 +71,6 @@ public final class JournalWorker {
     private final Map<Long, Followed> followed = new ConcurrentHashMap<>();
     /** The mounts whose damage has been logged. */
     private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
-    private final FairMutex holding;
-    /** Guarded by {@link #holding}. Null in a distributed store, and without a journal. */
-    private History.@Nullable Retention hold;
 
     public JournalWorker(TxnRunner runner, Ports ports, ExpiryClock expiry, Attempts attempts, Mounts mounts,
             JournaledMounts journaled, LedMounts led) {
@@ -86,7 +80,6 @@ public final class JournalWorker {
         this.attempts = attempts;
         this.mounts = mounts;
         this.journaled = journaled;
-        this.holding = new FairMutex(ports.scheduler());
         this.worker = led.worker("journal", this::round, Topic.JOURNALS, Topic.SETTINGS);
         led.whenLost(followed::remove);
     }
@@ -96,7 +89,7 @@ public final class JournalWorker {
         worker.wake(mount);
     }
 
-    /** Returns the version from which all later ones must stay readable, or {@link Long#MAX_VALUE} if there is no journal. */
+    /** Returns the version above which some journal has not resolved the commits yet, or {@link Long#MAX_VALUE} if there is no journal. */
     public long oldestVersion(View view) {
         long oldest = Long.MAX_VALUE;
         for (Map.Entry<Long, JournalSettings> journal : journaled.at(view).entrySet()) {
@@ -106,33 +99,12 @@ public final class JournalWorker {
         return oldest;
     }
 
-    /** Moves the hold of a single server to {@link #oldestVersion}. Closing the namespace does not release it. */
-    public void updateHold() {
-        if (runner.isDistributed()) {
-            return;
-        }
-        holding.acquire();
-        try {
-            long oldest = oldestVersion(runner.latest());
-            History.Retention before = hold;
-            hold = oldest == Long.MAX_VALUE
-                    ? null
-                    : runner.history().retainWithCommitLog(Math.max(oldest, runner.history().safePoint()));
-            if (before != null) {
-                before.close();
-            }
-        } finally {
-            holding.release();
-        }
-    }
-
     private long round(Mounts.Registered mount) {
         Followed state = followed.remove(mount.mount());
         try {
             View view = runner.latest();
             JournalSettings settings = journaled.at(view).get(mount.mount());
             if (settings == null) {
-                updateHold();
                 deleteRows(mount, Span.ofPrefix(JournalKeys.all(mount.mount())), view);
                 return BackgroundRounds.NEVER;
             }
@@ -160,11 +132,7 @@ public final class JournalWorker {
     }
 
     private long follow(Followed state, long last) {
-        long before = state.follower.writer.head().version();
         boolean isBusy = state.follower.advance(last);
-        if (state.follower.writer.head().version() != before) {
-            updateHold();
-        }
         upkeep(state);
         return !state.follower.hasReached(last) ? 0 : isBusy ? BUSY_NANOS : IDLE_NANOS;
     }

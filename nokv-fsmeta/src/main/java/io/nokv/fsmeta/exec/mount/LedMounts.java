@@ -69,9 +69,6 @@ public final class LedMounts {
     }
 
     public boolean leads(long mount) {
-        if (!runner.isDistributed()) {
-            return true;
-        }
         Tracked state = tracked.get(mount);
         return state == null
                 ? runner.leadership().leads(leaderKey(mount))

@@ -27,11 +27,10 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +58,8 @@ public final class RestoreJobs {
         private long recordedAt;
         private boolean takenOver;
         private boolean resumed;
+        /** Keeps the version until the record does. Null for a job that was read from its record. */
+        private History.@Nullable Retention hold;
 
         private Job(Mounts.Registered mount, XattrName name, RestoreRequest request) {
             this.mount = mount;
@@ -74,8 +75,10 @@ public final class RestoreJobs {
             return Keys.xattr(mount.mount(), Inodes.RECLAIMED, name);
         }
 
-        private String holder() {
-            return "restore " + mount.name() + ":" + name;
+        private void releaseHold() {
+            if (hold != null) {
+                hold.close();
+            }
         }
     }
 
@@ -87,8 +90,6 @@ public final class RestoreJobs {
     private final Reclaimer reclaimer;
     private final Transactions transactions;
     private final MountWorker worker;
-    /** The jobs whose version this executor keeps, by holder. */
-    private final Map<String, Job> kept = new ConcurrentHashMap<>();
 
     public RestoreJobs(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, JobLeases leases,
             ChangeSets changeSets, Reclaimer reclaimer, Transactions transactions) {
@@ -120,31 +121,19 @@ public final class RestoreJobs {
                 .map(row -> new Job(mount, row.name(), RestoreRequest.decode(mount.name(), row.value()))).toList();
     }
 
-    /** Keeps the versions of the recorded jobs. A single server calls this before its first transaction. */
-    public void keepAll() {
-        View view = runner.latest();
-        mounts.own(view).forEach(mount -> recorded(view, mount).forEach(this::keep));
-    }
-
     /** Returns the versions that the recorded jobs of the mount restore. */
     public LongStream versions(View view, Mounts.Registered mount) {
         return recorded(view, mount).stream().mapToLong(job -> job.request.version());
     }
 
-    private void keep(Job job) {
-        runner.history().keep(job.request.version(), job.holder());
-        kept.put(job.holder(), job);
-    }
-
-    private void letGo(Job job) {
-        kept.remove(job.holder());
-        runner.history().letGo(job.request.version(), job.holder());
-    }
-
-    /** Waits a few seconds for the jobs that {@link #keepAll} found, so that clients rarely see a partial restore. */
+    /** Waits a few seconds for the recorded jobs, so that clients rarely see a partial restore. */
     public void awaitAtStartup() {
-        if (!kept.isEmpty()) {
-            kept.values().forEach(job -> worker.wake(job.mount));
+        View view = runner.latest();
+        List<Mounts.Registered> interrupted = mounts.own(view).stream()
+                .filter(mount -> !recorded(view, mount).isEmpty())
+                .toList();
+        if (!interrupted.isEmpty()) {
+            interrupted.forEach(worker::wake);
             worker.await(STARTUP_WAIT_NANOS);
         }
     }
@@ -195,7 +184,7 @@ public final class RestoreJobs {
         Job job = new Job(new Mounts.Registered(request.mount(), mount), XattrName.of(leases.newName(PREFIX)), request);
         leases.acquire(mount, job.name.toString(), false);
         try {
-            keep(job);
+            job.hold = runner.history().retain(request.version(), "restore " + request.mount() + ":" + job.name);
         } catch (RuntimeException e) {
             leases.release(mount, job.name.toString());
             throw e;
@@ -248,17 +237,14 @@ public final class RestoreJobs {
                 throw e;
             }
         }
-        letGo(job);
+        job.releaseHold();
         endLease(job);
         reclaimer.wake(job.mount);
     }
 
     /** Leaves the job to the leader of the mount. */
     void interrupt(Job job) {
-        if (runner.isDistributed()) {
-            letGo(job);
-        }
-
+        job.releaseHold();
         endLease(job);
         // The worker retries its own failures after a pause.
         if (!job.resumed) {
@@ -275,15 +261,9 @@ public final class RestoreJobs {
     }
 
     private long resumeAll(Mounts.Registered mount) {
-        List<Job> stopped = kept.values().stream()
-                .filter(job -> job.mount.equals(mount) && !leases.isOwn(mount.mount(), job.name.toString())).toList();
         View view = runner.latest();
-        List<Job> jobs = recorded(view, mount);
-        // A job may have failed before it was recorded, or while its record was being deleted.
-        stopped.stream().filter(job -> jobs.stream().noneMatch(other -> other.name.equals(job.name)))
-                .forEach(this::letGo);
         long due = BackgroundRounds.NEVER;
-        for (Job job : jobs) {
+        for (Job job : recorded(view, mount)) {
             if (lease(view, job) != null) {
                 due = Math.min(due, JobLeases.RENEWAL_NANOS);
             } else if (!worker.shouldStop(mount) && !resume(job)) {

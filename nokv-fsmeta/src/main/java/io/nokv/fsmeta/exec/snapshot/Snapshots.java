@@ -1,7 +1,5 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -22,45 +20,24 @@ import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.SnapshotRecord;
-import io.nokv.fsmeta.txn.History.Retention;
-import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots: a row that names a version, and a hold on that version for as long as the row is there. A snapshot that {@linkplain
- * SnapshotRecord#keepsHistory keeps history} holds the safe point instead. The hold is taken before the row is committed and released after the row is
- * gone; {@link #keepAll} takes it again when the namespace is opened. Closing the namespace releases nothing: the store may collect garbage after that,
- * until it is closed itself. Among several servers none has a hold, and the collector reads the rows. Thread-safe.
+ * The snapshots of directories. A snapshot is a row that names a version, which garbage collection keeps for as long as the row exists. A snapshot
+ * that {@linkplain SnapshotRecord#keepsHistory keeps history} holds the safe point instead. Until the row is committed, its own transaction holds the
+ * version. Thread-safe.
  */
 public final class Snapshots {
-    private static final System.Logger LOG = System.getLogger(Snapshots.class.getName());
-
-    /** One that is being published, and the hold that it has until the outcome is known. */
-    private static final class Attempt {
-        final Retention hold;
-        /** Null if the snapshot has been retired since its commit. Guarded by {@link Snapshots#publishing}. */
-        @Nullable
-        SnapshotInfo info;
-
-        Attempt(SnapshotInfo info, Retention hold) {
-            this.info = info;
-            this.hold = hold;
-        }
-    }
-
     /** The longest wait for an expiry. It bounds the delay after a jump of the wall clock. */
     private static final long MAX_WAIT_MILLIS = 60_000;
 
@@ -68,8 +45,6 @@ public final class Snapshots {
     private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
-    /** Another call can retire or narrow these between their commit and {@link #keep(Attempt)}. Guarded by itself. */
-    private final Set<Attempt> publishing = new HashSet<>();
 
     public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led) {
         this.runner = runner;
@@ -130,94 +105,27 @@ public final class Snapshots {
         }
         // A snapshot includes every acknowledged change, also an asynchronous commit.
         runner.awaitDurable();
-        AtomicReference<Attempt> last = new AtomicReference<>();
-        try {
-            SnapshotInfo info = attempts.run(txn -> {
-                letGo(last.getAndSet(null));
-                NamespaceReads reads = mounts.reads(txn, name);
-                mounts.admit(txn, reads.mount, name);
-                reads.requireDirectory(root);
-                SnapshotInfo existing = prepare.apply(txn);
-                if (existing != null) {
-                    return existing;
-                }
-                txn.addsData();
-                long version = txn.version();
-                Horizons.pin(txn, reads, version);
-                long now = expiry.startMillis(txn);
-                SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
-                        .withHistory(SettingsRows.snapshotsKeepHistory(txn) || runner.pendingUpgrade() != null);
-                SnapshotInfo published = info(name, root, version, record);
-                if (ttlMillis != 0) {
-                    Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
-                }
-                last.set(begin(published));
-                txn.insert(Keys.snapshot(reads.mount, root, version),
-                        record.encode());
-                return published;
-            }).value();
-            // The call must not read the store from here on, because a failed read would report a committed snapshot as a failure.
-            keep(last.get());
-            return info;
-        } catch (NokvException e) {
-            if (e.code() == FailureCode.UNKNOWN_OUTCOME) {
-                keep(last.get());
+        return attempts.run(txn -> {
+            NamespaceReads reads = mounts.reads(txn, name);
+            mounts.admit(txn, reads.mount, name);
+            reads.requireDirectory(root);
+            SnapshotInfo existing = prepare.apply(txn);
+            if (existing != null) {
+                return existing;
             }
-            throw e;
-        } finally {
-            letGo(last.get());
-        }
-    }
-
-    private Attempt begin(SnapshotInfo info) {
-        Attempt attempt = new Attempt(info, runner.history().retainFrom(info.readVersion(), holder(info)));
-        synchronized (publishing) {
-            publishing.add(attempt);
-        }
-        return attempt;
-    }
-
-    private void keep(@Nullable Attempt attempt) {
-        synchronized (publishing) {
-            if (attempt != null && attempt.info != null) {
-                keep(attempt.info);
+            txn.addsData();
+            long version = txn.version();
+            Horizons.pin(txn, reads, version);
+            long now = expiry.startMillis(txn);
+            SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
+                    .withHistory(SettingsRows.snapshotsKeepHistory(txn) || runner.pendingUpgrade() != null);
+            SnapshotInfo published = info(name, root, version, record);
+            if (ttlMillis != 0) {
+                Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
             }
-        }
-    }
-
-    /** Tells the call that publishes a snapshot, if it has not ended, what has become of that snapshot. */
-    private void replacePublishing(SnapshotInfo snapshot, @Nullable SnapshotInfo replacement) {
-        synchronized (publishing) {
-            for (Attempt attempt : publishing) {
-                if (attempt.info != null && holder(attempt.info).equals(holder(snapshot))) {
-                    attempt.info = replacement;
-                }
-            }
-        }
-    }
-
-    private void keep(SnapshotInfo info) {
-        if (runner.isDistributed()) {
-            return;
-        }
-        if (info.keepsHistory()) {
-            runner.history().keepFrom(info.readVersion(), holder(info));
-        } else {
-            runner.history().keep(info.readVersion(), holder(info));
-        }
-    }
-
-    private void letGo(@Nullable Attempt attempt) {
-        if (attempt != null) {
-            synchronized (publishing) {
-                publishing.remove(attempt);
-            }
-            attempt.hold.close();
-        }
-    }
-
-    private static String holder(SnapshotInfo info) {
-        return "snapshot " + info.mount() + ":" + info.rootInode() + "@" + info.readVersion();
+            txn.insert(Keys.snapshot(reads.mount, root, version), record.encode());
+            return published;
+        }).value();
     }
 
     /** Also of a retired mount. */
@@ -227,7 +135,7 @@ public final class Snapshots {
 
     /** @param prepare runs in the transaction */
     SnapshotInfo retire(String name, long root, long version, Consumer<Txn> prepare) {
-        SnapshotInfo info = attempts.run(txn -> {
+        return attempts.run(txn -> {
             prepare.accept(txn);
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
@@ -238,9 +146,6 @@ public final class Snapshots {
             }
             return info(name, root, version, record);
         }).value();
-        replacePublishing(info, null);
-        runner.history().letGo(version, holder(info));
-        return info;
     }
 
     private static SnapshotRecord require(NamespaceReads reads, long root, long version) {
@@ -256,7 +161,7 @@ public final class Snapshots {
     /** Makes a snapshot keep only its own version, also in a retired mount. */
     public SnapshotInfo narrow(String name, long root, long version) {
         runner.requireCurrentFormat("narrowing a snapshot");
-        SnapshotInfo info = attempts.run(txn -> {
+        return attempts.run(txn -> {
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
             SnapshotRecord record = require(reads, root, version);
@@ -265,9 +170,6 @@ public final class Snapshots {
             }
             return info(name, root, version, record.withHistory(false));
         }).value();
-        replacePublishing(info, info);
-        runner.history().narrow(version, holder(info));
-        return info;
     }
 
     /** Sets whether new snapshots keep all later versions, and returns {@code keeps}. */
@@ -320,42 +222,7 @@ public final class Snapshots {
         return snapshots;
     }
 
-    /** Returns the versions that the snapshots of all these mounts need. */
-    public static NeededVersions needed(View view, List<Mounts.Registered> mounts) {
-        long allFrom = Long.MAX_VALUE;
-        List<Long> exact = new ArrayList<>();
-        for (Mounts.Registered mount : mounts) {
-            for (SnapshotInfo snapshot : list(view, mount.mount(), mount.name())) {
-                if (snapshot.keepsHistory()) {
-                    allFrom = Math.min(allFrom, snapshot.readVersion());
-                } else {
-                    exact.add(snapshot.readVersion());
-                }
-            }
-        }
-        return new NeededVersions(allFrom, exact);
-    }
-
     public static LongStream versions(View view, long mount) {
         return SettingsRows.snapshots(view, mount).keySet().stream().mapToLong(RowKey.Snapshot::version);
-    }
-
-    /** Takes the holds of all published snapshots. */
-    public void keepAll() {
-        View view = runner.latest();
-        for (Mounts.Registered mount : mounts.own(view)) {
-            for (SnapshotInfo info : list(view, mount.mount(), mount.name())) {
-                try {
-                    keep(info);
-                } catch (NokvException e) {
-                    if (e.code() != FailureCode.VERSION_TOO_OLD) {
-                        throw e;
-                    }
-                    // A copy that was cut at an earlier version lists the snapshots that were retired after it.
-                    LOG.log(System.Logger.Level.WARNING,
-                            holder(info) + " cannot be read and should be retired: " + e.getMessage());
-                }
-            }
-        }
     }
 }

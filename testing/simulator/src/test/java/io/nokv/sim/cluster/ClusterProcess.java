@@ -1,5 +1,6 @@
 package io.nokv.sim.cluster;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.cluster.recovery.ReplicaSync;
 import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.coordinator.Coordinator;
@@ -22,11 +23,11 @@ import io.nokv.fsmeta.exec.NodeColumns;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.fsmeta.runtime.ControlPlane;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.cluster.KvNode;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.gc.ReadableVersions;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.gc.VersionRanges;
@@ -207,6 +208,9 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
                         NodeColumns.fragmentHandler(ColumnWorkload::runFragment, () -> namespace));
             }
             node.scheduler().execute("open-namespace", this::openNamespace);
+        } else {
+            protect(new DurableHolds(() -> new ReadableVersions(Timestamp.MAX,
+                    VersionRanges.of(cluster.snapshots().stream().mapToLong(Timestamp::value))), () -> Timestamp.MAX));
         }
     }
 
@@ -214,6 +218,7 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         while (namespace == null) {
             try {
                 namespace = NamespaceExecutor.start(runner, node.ports(), cluster.settings().executor());
+                protect(kv.store().versions().durableHolds());
             } catch (NamespaceException e) {
                 SimulatedCluster.requireTransient(e);
                 node.scheduler().pause(50 * SimulatedCluster.MILLI);
@@ -245,21 +250,17 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         return control != null && control.node().isUnreachable(other);
     }
 
-    @Override
-    public ReadableVersions neededVersions() {
-        if (runner == null) {
-            return cluster.bug()
-                    .neededVersions(new ReadableVersions(Timestamp.MAX,
-                            VersionRanges.of(cluster.snapshots().stream().mapToLong(Timestamp::value))));
-        }
-        try {
-            return namespace == null
-                    ? ReadableVersions.ALL
-                    : cluster.bug().neededVersions(KvTxnRunner.readable(namespace.neededVersions()));
-        } catch (NamespaceException e) {
-            SimulatedCluster.requireTransient(e);
-            return ReadableVersions.ALL;
-        }
+    /** Makes garbage collection pull the durable holds through the planted bug. */
+    private void protect(DurableHolds right) {
+        kv.store().protect(new DurableHolds(() -> {
+            try {
+                return cluster.bug().neededVersions(right.versions().get());
+            } catch (NokvException e) {
+                SimulatedCluster.requireTransient(
+                        e.getCause() instanceof NamespaceException cause ? cause : NamespaceException.of(e));
+                throw e;
+            }
+        }, right.changesNeededAfter()));
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.nokv.cluster.member.Peers;
 import io.nokv.control.node.ControlNode;
 import io.nokv.control.rpc.NodeCalls;
 import io.nokv.control.schedule.IdleCpu;
-import io.nokv.control.time.Timestamp;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
@@ -185,11 +184,6 @@ final class NodeProcess extends ClusterProcess implements NodeNetwork, NodeHost 
 
     @Override
     public void leadsRoot(BooleanSupplier leads) {}
-
-    @Override
-    public Timestamp changesNeededAfter() {
-        return NodeHost.super.changesNeededAfter();
-    }
 
     @Override
     public void isolated() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.gc.DurableHolds;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.sim.Lives;
 import io.nokv.sim.SecondJvm;
@@ -37,6 +38,7 @@ class BankSimTest {
                     node.clock().step(random.between(-5_000, 5_000) * 1_000_000);
                 }
                 KvTxnRunner store = KvTxnRunner.open("db", engine, kv, node.ports());
+                store.store().protect(DurableHolds.NONE);
                 story.live(store, node, 5, 20);
                 store.close();
             }, story::died);
