@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireSources;
@@ -47,6 +48,29 @@ final class AdminCalls {
 
     AdminCalls(Namespace namespace) {
         this.namespace = namespace;
+    }
+
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.REGISTER_MOUNT, this::registerMount);
+        binder.bind(Rpc.RETIRE_MOUNT, this::retireMount);
+        binder.bind(Rpc.PURGE_MOUNT, this::purgeMount);
+        binder.bind(Rpc.CHANGE_AUTHORITY, this::changeAuthority);
+        binder.bind(Rpc.LIST_AUTHORITIES, this::authorities);
+        binder.bind(Rpc.CHANGE_SOURCE, this::changeSource);
+        binder.bind(Rpc.LIST_SOURCES, this::sources);
+        binder.bind(Rpc.GET_MOUNT, this::mount);
+        binder.bind(Rpc.LIST_MOUNTS, this::mounts);
+        binder.bind(Rpc.GET_QUOTA_USAGE, this::quota);
+        binder.bind(Rpc.SET_QUOTA, this::setQuota);
+        binder.bind(Rpc.LIST_QUOTAS, this::quotas);
+        binder.bind(Rpc.SNAPSHOT_SUBTREE, this::snapshot);
+        binder.bind(Rpc.RETIRE_SNAPSHOT_SUBTREE, this::retireSnapshot);
+        binder.bind(Rpc.LIST_SNAPSHOTS, this::snapshots);
+        binder.bind(Rpc.NARROW_SNAPSHOT, this::narrowSnapshot);
+        binder.bind(Rpc.CONFIGURE_SNAPSHOTS, this::configureSnapshots);
+        binder.bind(Rpc.ESTIMATE_SNAPSHOT_SPACE, this::estimateSnapshotSpace);
+        binder.bind(Rpc.SET_SNAPSHOT_SCHEDULE, this::scheduleSnapshots);
+        binder.bind(Rpc.LIST_SNAPSHOT_SCHEDULES, this::snapshotSchedules);
     }
 
     MountInfo registerMount(RegisterMountRequest q) {

@@ -45,6 +45,27 @@ final class ChangeCalls {
         this.namespace = namespace;
     }
 
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.CREATE, this::create);
+        binder.bind(Rpc.SYMLINK, this::symlink);
+        binder.bind(Rpc.SET_ATTR, this::setAttr);
+        binder.bind(Rpc.SET_XATTR, this::setXattr);
+        binder.bind(Rpc.REMOVE_XATTR, this::removeXattr);
+        binder.bind(Rpc.LINK, this::link);
+        binder.bind(Rpc.OPEN, this::open);
+        binder.bind(Rpc.CLOSE, this::close);
+        binder.bind(Rpc.UNLINK, this::unlink);
+        binder.bind(Rpc.REMOVE_DIR, this::removeDir);
+        binder.bind(Rpc.REMOVE_SUBTREE, this::removeSubtree);
+        binder.bind(Rpc.RENAME, this::rename);
+        binder.bind(Rpc.RENAME_SUBTREE, this::renameSubtree);
+        binder.bind(Rpc.TRANSACT, this::transact);
+        binder.bind(Rpc.APPLY, this::applyByPath);
+        binder.bind(Rpc.WRITE_CONTENT, this::writeContent);
+        binder.bind(Rpc.RENEW_SESSION, this::renewSession);
+        binder.bind(Rpc.SET_LOCK, this::setLock);
+    }
+
     MutationResponse create(CreateRequest q) {
         return apply(WireRequests.create(q), q.hasRequestId() ? WireRequests.id(q.getRequestId()) : null);
     }

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContents;
 import io.nokv.fsmeta.grpc.wire.WireHolds;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
@@ -51,6 +52,24 @@ final class ContentCalls {
     ContentCalls(Namespace namespace, int maxPageBytes) {
         this.namespace = namespace;
         this.maxPageBytes = maxPageBytes;
+    }
+
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.GET_CONTENT, this::get);
+        binder.bind(Rpc.BATCH_GET_CONTENT, this::batchGet);
+        binder.bind(Rpc.BEGIN_UPLOADS, this::begin);
+        binder.bind(Rpc.RENEW_UPLOADS, this::renew);
+        binder.bind(Rpc.ABORT_UPLOADS, this::abort);
+        binder.bind(Rpc.BEGIN_HOLD, this::beginHold);
+        binder.bind(Rpc.FINISH_HOLD, this::finishHold);
+        binder.bind(Rpc.LIST_HOLDS, _ -> holds());
+        binder.bind(Rpc.DROP_HOLD, this::dropHold);
+        binder.bind(Rpc.LIST_RELEASED_BLOBS, this::released);
+        binder.bind(Rpc.ACKNOWLEDGE_BLOBS, this::acknowledge);
+        binder.bind(Rpc.GET_BLOB_OWNERSHIP, this::ownership);
+        binder.bind(Rpc.SET_BLOB_OWNERSHIP, this::setOwnership);
+        binder.bind(Rpc.GET_BLOB_STATES, this::states);
+        binder.bind(Rpc.SET_MOUNT_STORAGE, this::setStorage);
     }
 
     private static int limit(int requested) {

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.grpc;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
@@ -17,6 +18,13 @@ final class IndexCalls {
 
     IndexCalls(Namespace namespace) {
         this.namespace = namespace;
+    }
+
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.CREATE_INDEX, this::create);
+        binder.bind(Rpc.DROP_INDEX, this::drop);
+        binder.bind(Rpc.LIST_INDEXES, this::list);
+        binder.bind(Rpc.FIND_BY_XATTR, this::find);
     }
 
     IndexInfo create(CreateIndexRequest q) {

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.ClaimedChanges;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireJournals;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.proto.fsmeta.v1.ChangesResponse;
@@ -23,6 +24,18 @@ final class JournalCalls {
 
     JournalCalls(Namespace namespace) {
         this.namespace = namespace;
+    }
+
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.SET_JOURNAL, this::set);
+        binder.bind(Rpc.DROP_JOURNAL, this::drop);
+        binder.bind(Rpc.GET_JOURNAL, this::get);
+        binder.bind(Rpc.READ_CHANGES, this::read);
+        binder.bind(Rpc.CREATE_CONSUMER, this::createConsumer);
+        binder.bind(Rpc.DROP_CONSUMER, this::dropConsumer);
+        binder.bind(Rpc.LIST_CONSUMERS, this::consumers);
+        binder.bind(Rpc.CLAIM_CHANGES, this::claim);
+        binder.bind(Rpc.RELEASE_CHANGES, this::release);
     }
 
     JournalResponse set(SetJournalRequest q) {

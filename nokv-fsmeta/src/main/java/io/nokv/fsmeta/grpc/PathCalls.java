@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.proto.fsmeta.v1.DuRequest;
@@ -16,6 +17,11 @@ import java.util.function.ObjLongConsumer;
 
 /** The handlers of the reads that take a path. */
 record PathCalls(Namespace namespace, ReadCalls reads) {
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.STAT, this::stat);
+        binder.bind(Rpc.LIST_PATH, this::list);
+    }
+
     StatResponse stat(StatRequest request) {
         return WirePaths.stat(namespace.stat(WireRequests.mount(request.getMount()), WirePaths.path(request.getPath()),
                 WirePaths.parts(request), request.getVersion()));

@@ -69,6 +69,23 @@ final class ReadCalls {
         this.maxPageBytes = maxPageBytes;
     }
 
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.GET_READ_VERSION, this::readVersion);
+        binder.bind(Rpc.LOOKUP, this::lookup);
+        binder.bind(Rpc.LOOKUP_PATH, this::lookupPath);
+        binder.bind(Rpc.LOOKUP_INODE, this::lookupInode);
+        binder.bind(Rpc.GET_ATTR, this::getAttr);
+        binder.bind(Rpc.GET_XATTR, this::getXattr);
+        binder.bind(Rpc.LIST_XATTRS, this::listXattrs);
+        binder.bind(Rpc.READ_DIR, this::readDir);
+        binder.bind(Rpc.READ_DIR_PLUS, this::readDirPlus);
+        binder.bind(Rpc.BATCH_LOOKUP, this::batchLookup);
+        binder.bind(Rpc.BATCH_GET_ATTR, this::batchGetAttr);
+        binder.bind(Rpc.BATCH_READ_DIR, this::batchReadDir);
+        binder.bind(Rpc.LIST_SUBTREE, this::listSubtree);
+        binder.bind(Rpc.DU, this::du);
+    }
+
     GetReadVersionResponse readVersion(GetReadVersionRequest request) {
         return GetReadVersionResponse.newBuilder().setVersion(namespace.readVersion()).build();
     }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireLocks;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -20,6 +21,13 @@ final class SessionCalls {
 
     SessionCalls(Namespace namespace) {
         this.namespace = namespace;
+    }
+
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.CREATE_SESSION, this::create);
+        binder.bind(Rpc.DESTROY_SESSION, this::destroy);
+        binder.bind(Rpc.LIST_SESSIONS, this::list);
+        binder.bind(Rpc.GET_LOCK, this::getLock);
     }
 
     SessionInfo create(CreateSessionRequest q) {

@@ -63,7 +63,7 @@ final class Nodes implements AutoCloseable {
 
     /** Returns the namespace that clients of a node use. */
     LocalNamespace front(int number) {
-        return new ForwardingNamespace(() -> node(number), () -> true, new Leaders() {
+        return ForwardingNamespace.create(() -> node(number), () -> true, new Leaders() {
             @Override
             public boolean isLocal(byte[] key) {
                 return spread.leader(key) == number;

@@ -41,7 +41,7 @@ public final class ActiveNamespace implements AutoCloseable {
         kv.marks().listen(peers::disconnectDeparted);
         executor.whenUsersChange(peers::reportChangedUsers);
         port.serve(kv.id(), executor);
-        return new ForwardingNamespace(() -> executor, () -> true, peers, ports.entropy());
+        return ForwardingNamespace.create(() -> executor, () -> true, peers, ports.entropy());
     }
 
     /** Idempotent. */

@@ -154,7 +154,7 @@ public final class NodeNamespace implements AutoCloseable {
 
     /** Returns the namespace for clients; calls wait for a leader. */
     public LocalNamespace forClients() {
-        return new ForwardingNamespace(executor, () -> executor.ifOpen() != null, leaders, ports.entropy());
+        return ForwardingNamespace.create(executor, () -> executor.ifOpen() != null, leaders, ports.entropy());
     }
 
     /** Returns the namespace of the ports for reads. Waits for it. */
