@@ -2,6 +2,8 @@ package io.nokv.hadoop;
 
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +23,8 @@ final class SharedConnection {
 
     private SharedConnection(ConnectionSettings settings) throws IOException {
         this.settings = settings;
-        this.namespace = NamespaceClient.connect(settings.clientOptions());
+        NamespaceClientOptions options = settings.clientOptions();
+        this.namespace = NamespaceClient.connect(options).withRetries(RetryPolicy.persistent(options.deadline()));
     }
 
     /** Returns the connection with these settings. It stays open until each caller has released it. */

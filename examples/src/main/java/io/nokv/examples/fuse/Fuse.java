@@ -5,7 +5,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.gateway.RetryingNamespace;
+import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.fuse.FuseMount;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,12 +28,13 @@ public final class Fuse {
                 .of(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1)))
                 .withDeadline(Duration.ofMinutes(1));
         try (NamespaceClient client = NamespaceClient.connect(options)) {
-            RetryingNamespace retrying = new RetryingNamespace(client, options.deadline());
-            try (MountContents contents = MountContents.open(retrying.namespace(), mount,
+            RetryPolicy retries = RetryPolicy.persistent(options.deadline());
+            Namespace retrying = client.withRetries(retries);
+            try (MountContents contents = MountContents.open(retrying, mount,
                     ContentOptions.DEFAULT.withBlobDirectory(Path.of(arguments[1])))) {
                 contents.startCollecting();
-                try (FuseMount fuse = FuseMount.mount(retrying, mount, Namespace.ROOT_INODE, contents,
-                        Path.of(arguments[0]))) {
+                try (FuseMount fuse = FuseMount.mount(retrying, retries::stop, mount, Namespace.ROOT_INODE, contents,
+                        Path.of(arguments[0]), Duration.ZERO)) {
                     Runtime.getRuntime().addShutdownHook(new Thread(fuse::close));
                     System.out.println("mounted on " + arguments[0] + "; Ctrl-C or umount ends it");
                     fuse.awaitUnmount();

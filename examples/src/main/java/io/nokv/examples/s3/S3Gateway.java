@@ -4,11 +4,13 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.s3.S3Server;
 import io.nokv.gateway.s3.S3ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,8 @@ public final class S3Gateway implements AutoCloseable {
             System.err.println("arguments: HOST PORT MOUNT DIRECTORY LISTEN-PORT [KEYS-FILE]");
             System.exit(2);
         }
-        NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]));
+        NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]))
+                .withRetries(RetryPolicy.persistent(Duration.ofMinutes(1)));
         Map<String, String> secrets = secrets(arguments.length > 5 ? Path.of(arguments[5]) : null, System.getenv());
         S3Gateway gateway = start(client, arguments[2], Path.of(arguments[3]), Integer.parseInt(arguments[4]), secrets);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -92,7 +92,7 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
 
     @Override
     default UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
-        return WireUsage.report(AnswerReader.last(connection().streams().newCall(Rpc.CHECK_USAGE.method()), "the check",
+        return WireUsage.report(AnswerReader.last(connection().newCall(Rpc.CHECK_USAGE), "the check",
                 CheckUsageRequest.newBuilder().setMount(mount).setRepair(repair).build(),
                 response -> progress.accept(response.getDirectories())));
     }
@@ -147,7 +147,7 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
     @Override
     default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
         return WireChecks
-                .decode(AnswerReader.last(connection().streams().newCall(Rpc.CHECK_DATABASE.method()), "the check",
+                .decode(AnswerReader.last(connection().newCall(Rpc.CHECK_DATABASE), "the check",
                         CheckDatabaseRequest.getDefaultInstance(), next -> {
                             if (next.hasFinding()) {
                                 findings.accept(WireChecks.decode(next.getFinding()));

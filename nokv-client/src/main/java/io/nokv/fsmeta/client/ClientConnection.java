@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,17 +38,21 @@ final class ClientConnection {
     private final ManagedChannel channel;
     private final EventLoop loop;
     private final Transport transport;
-    private final Retries retries;
+    private final RetryScheduler retries;
     private final WatchLines watches;
     /** Null if all calls go to the configured servers. */
     private final @Nullable LeaderRouter router;
     private final NamespaceClientOptions options;
     /** Mixed into request ids, because {@link ThreadLocalRandom} is seeded from the clock and can repeat in another process. */
-    private final long[] idSalt = new SecureRandom().longs(2).toArray();
-    private volatile boolean closed;
+    private final long[] idSalt;
+    private final AtomicBoolean closed;
+    private final RetryPolicy policy;
 
     ClientConnection(NamespaceClientOptions options, List<ClientInterceptor> interceptors) {
         this.options = options;
+        idSalt = new SecureRandom().longs(2).toArray();
+        closed = new AtomicBoolean();
+        policy = RetryPolicy.DEFAULT;
         // This can fail, so it comes before the loop is taken.
         ClientInterceptor authorization = options.login() == null ? null : Authorization.of(options);
         loop = ClientLoops.take();
@@ -62,11 +67,25 @@ final class ClientConnection {
         router = !options.leaderRouting()
                 ? null
                 : new LeaderRouter(channel, new LeaderConnections(options, hint -> connectTo(hint, all)));
-        retries = new Retries(loop, channel, options.host() + ":" + options.port(),
+        retries = new RetryScheduler(loop, channel, options.host() + ":" + options.port(),
                 options.maxAttempts(), failover, System::nanoTime);
         transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
         retries.through(transport);
         watches = new WatchLines(retries);
+    }
+
+    /** Creates a view of {@code shared} whose calls follow another policy. */
+    ClientConnection(ClientConnection shared, RetryPolicy policy) {
+        this.policy = policy;
+        channel = shared.channel;
+        loop = shared.loop;
+        transport = shared.transport;
+        retries = shared.retries;
+        watches = shared.watches;
+        router = shared.router;
+        options = shared.options;
+        idSalt = shared.idSalt;
+        closed = shared.closed;
     }
 
     /** Moves the call credentials from the channel to interceptors, because a channel would also send them to a node that is not identified yet. */
@@ -102,16 +121,12 @@ final class ClientConnection {
     }
 
     private <Q, R> Exchange<Q, R> exchange(Rpc<Q, R> rpc, Q request) {
-        boolean repeatable = switch (rpc.kind()) {
-            case POINT_READ, READ, IDEMPOTENT, CHANGE -> true; // every change has an id, see #id
-            case ADMIN, STREAM -> false;
-        };
-        return new Exchange<>(rpc, request, repeatable, options.deadline().toNanos(), retries);
+        return new Exchange<>(rpc, request, policy, policy.deadlineNanos(options), retries);
     }
 
     private <Q, R> void send(Exchange<Q, R> exchange, @Nullable Destination to) {
         int bytes = exchange.requestBytes();
-        if (closed) {
+        if (closed.get()) {
             exchange.refusedHere(Reason.CLOSED, "the client is closed");
         } else if (bytes > options.maxRequestBytes()) {
             exchange.refusedHere(Reason.TOO_LARGE, exchange.rpc().name() + " request of " + bytes
@@ -170,24 +185,26 @@ final class ClientConnection {
     }
 
     /** Returns the starter of streaming calls. It throws CLOSED if the client is closed. */
-    Retries streams() {
-        if (closed) {
+    RetryScheduler streams() {
+        if (closed.get()) {
             throw new NamespaceException(Reason.CLOSED, "the client is closed");
         }
         return retries;
     }
 
+    /** Creates a streaming call. */
+    <Q, R> ClientCall<Q, R> newCall(Rpc<Q, R> rpc) {
+        return streams().newCall(rpc.method());
+    }
+
     Namespace.Watch watch(WatchSubtreeRequest.Builder request) {
         return StreamWatch.open(watches, streams(), request.setProgressNotify(true).build(),
-                options.deadline().toNanos());
+                policy.deadlineNanos(options));
     }
 
     void close() {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
+        if (closed.getAndSet(true)) {
+            return;
         }
         retries.close();
         if (router != null) {

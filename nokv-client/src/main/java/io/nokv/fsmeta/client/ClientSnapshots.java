@@ -85,7 +85,7 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
     @Override
     default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
-        RestoreSubtreeResponse last = AnswerReader.last(connection().streams().newCall(Rpc.RESTORE_SUBTREE.method()),
+        RestoreSubtreeResponse last = AnswerReader.last(connection().newCall(Rpc.RESTORE_SUBTREE),
                 "the restore", RestoreSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory)
                         .setVersion(version).setMissingFiles(WireDifferences.missing(missing))
                         .setFromItself(fromItself).build(),
@@ -97,7 +97,7 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
     @Override
     default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
-        return AnswerReader.last(connection().streams().newCall(Rpc.CLONE_SUBTREE.method()), "the copy",
+        return AnswerReader.last(connection().newCall(Rpc.CLONE_SUBTREE), "the copy",
                 CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version)
                         .setToParent(toParent).setToName(WireValues.name(toName)).build(),
                 response -> progress.accept(response.getEntries())).getInode();

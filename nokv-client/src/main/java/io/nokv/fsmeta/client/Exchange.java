@@ -6,14 +6,12 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -22,8 +20,6 @@ import java.util.function.Function;
  * what they write is seen by the next.
  */
 final class Exchange<Q, R> {
-    /** The caller's own retry can begin at the end of {@link RequestId#RETRY_WINDOW}, and must end before the server deletes the response. */
-    private static final long CALLER_RETRY_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(4);
     private static final VarHandle OUTCOME;
 
     static {
@@ -38,21 +34,16 @@ final class Exchange<Q, R> {
 
     private final Rpc<Q, R> rpc;
     private final Q request;
-    private final boolean repeatable;
-    private final long deadlineNanos;
     private final CallContext context = CallContext.current();
-    private final Retries retries;
-    /** Whether an earlier call with the same request ended with UNKNOWN_OUTCOME. */
-    private final boolean isRepeatedByCaller;
+    private final RetryScheduler retries;
+    private final RetryState state;
 
     /** Null unless the server is a cluster, and the call has a destination. */
     private volatile RoutedCall routed;
-    private int attempts = 1;
     private int moves;
-    private boolean mayHaveHappened;
-    /** No attempt that may have taken effect began before this time. */
-    private long windowStartNanos;
-    /** Whether the server has reported that the call needs a region without a majority. No attempt follows then. */
+    /** The server's last error that was retried; null if there was none. */
+    private Refusal lastRejection;
+    /** Whether the server's last error says that the call needs a region without a majority. */
     private boolean isRegionUnavailable;
 
     /** Null until done; then the response, a {@link Refusal} or a {@link FailedStep}. */
@@ -60,18 +51,14 @@ final class Exchange<Q, R> {
     private volatile Thread waiter;
     private volatile Runnable listener;
 
-    /**
-     * @param repeatable whether sending it again after it may have arrived does no harm
-     * @param timeoutNanos for all attempts together
-     */
-    Exchange(Rpc<Q, R> rpc, Q request, boolean repeatable, long timeoutNanos, Retries retries) {
+    /** @param timeoutNanos the time for all attempts together */
+    Exchange(Rpc<Q, R> rpc, Q request, RetryPolicy policy, long timeoutNanos, RetryScheduler retries) {
         this.rpc = rpc;
         this.request = request;
-        this.repeatable = repeatable;
-        this.windowStartNanos = retries.nanos();
-        this.deadlineNanos = windowStartNanos + timeoutNanos;
         this.retries = retries;
-        this.isRepeatedByCaller = rpc.kind() == Rpc.Kind.CHANGE && retries.unresolved().contains(request);
+        boolean isRetryOfCaller = rpc.kind() == Rpc.Kind.CHANGE
+                && (context.isRetry() || retries.unresolved().contains(request));
+        this.state = new RetryState(policy, rpc.kind(), isRetryOfCaller, timeoutNanos, retries::nanos);
     }
 
     Rpc<Q, R> rpc() {
@@ -84,7 +71,7 @@ final class Exchange<Q, R> {
 
     /** Returns the caller's context, marked as a retry if an earlier attempt may still be running. */
     CallContext context() {
-        return mayHaveHappened || isRepeatedByCaller ? context.asRetry() : context;
+        return state.isRetry() ? context.asRetry() : context;
     }
 
     int requestBytes() {
@@ -92,35 +79,11 @@ final class Exchange<Q, R> {
     }
 
     boolean changes() {
-        return switch (rpc.kind()) {
-            case CHANGE, ADMIN -> true;
-            case POINT_READ, READ, IDEMPOTENT, STREAM -> false;
-        };
+        return state.changes();
     }
 
     long remainingNanos() {
-        return deadlineNanos - retries.nanos();
-    }
-
-    /**
-     * Returns whether another attempt may begin after a pause. A change that may have taken effect is sent only while the server keeps its response;
-     * afterwards it would be applied again.
-     */
-    boolean admitRetry(long pauseNanos) {
-        long start = retries.nanos() + pauseNanos;
-        if (start - deadlineNanos >= 0) {
-            return false;
-        }
-        if (rpc.kind() != Rpc.Kind.CHANGE) {
-            return true;
-        }
-        if (isRepeatedByCaller || context.isRetry()) {
-            return start - windowStartNanos < CALLER_RETRY_WINDOW_NANOS;
-        }
-        if (!mayHaveHappened) {
-            windowStartNanos = start;
-        }
-        return start - windowStartNanos < RequestId.RETRY_WINDOW.toNanos();
+        return state.remainingNanos();
     }
 
     boolean isDone() {
@@ -139,13 +102,7 @@ final class Exchange<Q, R> {
      */
     private boolean leaveLeader(boolean mayHaveRun) {
         RoutedCall call = routed;
-        if (call == null || !call.leaveLeader() || retries.isClosed()) {
-            return false;
-        }
-        boolean before = mayHaveHappened;
-        mayHaveHappened |= mayHaveRun && changes();
-        if (!admitRetry(0)) {
-            mayHaveHappened = before;
+        if (call == null || !call.leaveLeader() || retries.isClosed() || !state.admit(0, mayHaveRun)) {
             return false;
         }
         retries.send(this);
@@ -181,26 +138,24 @@ final class Exchange<Q, R> {
         if (routed != null && refusal.reason() == Reason.OVERLOADED) {
             routed.distrustPath();
         }
-        if (refusal.reason() != Reason.OVERLOADED || isRegionUnavailable) {
-            settle(refusal, step);
+        boolean isRetried = state.retriesRejection(refusal, regionUnavailable);
+        if (refusal.reason() != Reason.OVERLOADED || regionUnavailable) {
+            retryOrSettle(isRetried, refusal, step);
             return;
         }
-        retries.failOver(moves++, moved -> {
-            if (moved && retries.again(this, attempts)) {
-                attempts++;
-            } else {
-                settle(refusal, step);
-            }
-        });
+        // A call that waits for the end of an outage may return to a server that it has left.
+        retries.failOver(isRetried ? 0 : moves++, moved -> retryOrSettle(isRetried || moved, refusal, step));
     }
 
-    private void settle(Refusal refusal, int step) {
-        boolean unsure = mayHaveHappened;
-        if (refusal.reason() == Reason.UNKNOWN_OUTCOME && repeatable) {
-            // The request's id tells what happened, for example after a change of the leader.
-            mayHaveHappened |= changes();
-            if (retries.again(this, attempts)) {
-                attempts++;
+    private void retryOrSettle(boolean isRetried, Refusal refusal, int step) {
+        boolean unsure = state.mayHaveHappened();
+        boolean isUnknown = refusal.reason() == Reason.UNKNOWN_OUTCOME;
+        if (isUnknown) {
+            state.outcomeUnknown();
+        }
+        if (isRetried) {
+            lastRejection = refusal;
+            if (retries.again(this, state, isUnknown ? 0 : state.reserveNanos())) {
                 return;
             }
         }
@@ -228,12 +183,17 @@ final class Exchange<Q, R> {
             tooLarge(limit);
             return;
         }
-        mayHaveHappened |= arrived && changes();
-        boolean again = isConnectionLoss(why) && (repeatable || !mayHaveHappened);
-        if (again && retries.again(this, attempts)) {
-            attempts++;
-        } else if (mayHaveHappened) {
-            unknown(text(why));
+        if (arrived) {
+            state.outcomeUnknown();
+        }
+        if (state.retriesLoss(isConnectionLoss(why), reason(why)) && retries.again(this, state, 0)) {
+            return;
+        }
+        if (state.mayHaveHappened()) {
+            unknown(text(why)
+                    + (lastRejection == null ? "" : "; an earlier attempt failed: " + lastRejection.message()));
+        } else if (lastRejection != null && why.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            complete(lastRejection);
         } else {
             complete(new Refusal(reason(why), text(why)));
         }
@@ -283,7 +243,7 @@ final class Exchange<Q, R> {
                 ? why.getCode().toString()
                 : why.getCode() + ": " + why.getDescription();
         Throwable cause = why.getCause();
-        return rpc.name() + " at " + retries.target() + " failed, attempt " + attempts + ": " + what
+        return rpc.name() + " at " + retries.target() + " failed, attempt " + state.attempts() + ": " + what
                 + (cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ")");
     }
 
@@ -313,7 +273,7 @@ final class Exchange<Q, R> {
     R await() {
         waiter = Thread.currentThread();
         while (outcome == null) {
-            LockSupport.parkNanos(this, Retries.WAKE_NANOS);
+            LockSupport.parkNanos(this, RetryScheduler.WAKE_NANOS);
             if (outcome == null && Thread.currentThread().isInterrupted()) {
                 abandon(Reason.CANCELLED, "interrupted while waiting for " + rpc.name());
             }

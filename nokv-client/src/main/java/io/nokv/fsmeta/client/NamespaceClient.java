@@ -4,8 +4,10 @@ import io.grpc.ClientInterceptor;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.Sources;
+import java.security.SecureRandom;
 import java.util.List;
 
 /**
@@ -25,25 +27,40 @@ public final class NamespaceClient
             ClientSnapshots,
             ClientSessions,
             ClientAdministration {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     final ClientConnection connection;
 
-    private NamespaceClient(NamespaceClientOptions options, List<ClientInterceptor> interceptors) {
-        connection = new ClientConnection(options, interceptors);
+    private NamespaceClient(ClientConnection connection) {
+        this.connection = connection;
     }
 
     /** Creates a client, which connects on its first call. */
     public static NamespaceClient connect(NamespaceClientOptions options) {
-        return new NamespaceClient(options, List.of());
+        return new NamespaceClient(new ClientConnection(options, List.of()));
     }
 
     /** Creates a client whose gRPC calls pass through {@code interceptor}, for headers and tracing. */
     public static NamespaceClient connect(NamespaceClientOptions options, ClientInterceptor interceptor) {
-        return new NamespaceClient(options, List.of(interceptor));
+        return new NamespaceClient(new ClientConnection(options, List.of(interceptor)));
     }
 
     /** Creates a client with the default options. */
     public static NamespaceClient connect(String host, int port) {
         return connect(NamespaceClientOptions.of(host, port));
+    }
+
+    /** Returns a random id, for a caller that may have to send a change again after UNKNOWN_OUTCOME. */
+    public static RequestId newRequestId() {
+        return new RequestId(RANDOM.nextLong(), RANDOM.nextLong());
+    }
+
+    /**
+     * Returns a client whose calls follow {@code policy}. Their deadline is the policy's timeout, if that is longer than this client's deadline. The two
+     * clients share the connection, so closing either closes both.
+     */
+    public NamespaceClient withRetries(RetryPolicy policy) {
+        return new NamespaceClient(new ClientConnection(connection, policy));
     }
 
     @Override

@@ -16,7 +16,7 @@ final class RemoteClusterCopy implements ClusterCopy {
     private final byte[] header;
 
     /** Returns once the server holds a version. */
-    RemoteClusterCopy(Retries retries) {
+    RemoteClusterCopy(RetryScheduler retries) {
         this.call = retries.newCall(Rpc.COPY_CLUSTER.method());
         this.responses = AnswerReader.start(call, "the copy");
         try {

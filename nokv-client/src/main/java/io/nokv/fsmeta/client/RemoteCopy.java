@@ -26,7 +26,7 @@ final class RemoteCopy implements DatabaseCopy {
     }
 
     /** Returns when the server has made the copy. */
-    static RemoteCopy open(Retries retries) {
+    static RemoteCopy open(RetryScheduler retries) {
         RemoteCopy copy = new RemoteCopy(retries.newCall(Rpc.COPY_DATABASE.method()));
         boolean complete = false;
         try {

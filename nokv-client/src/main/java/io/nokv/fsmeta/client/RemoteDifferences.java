@@ -25,7 +25,7 @@ final class RemoteDifferences implements Rows<Difference> {
     }
 
     /** Returns when the server has found the first ones. */
-    static RemoteDifferences open(Retries retries, SnapshotDiffRequest request, LongConsumer progress) {
+    static RemoteDifferences open(RetryScheduler retries, SnapshotDiffRequest request, LongConsumer progress) {
         RemoteDifferences rows = new RemoteDifferences(retries.newCall(Rpc.SNAPSHOT_DIFF.method()), progress);
         boolean complete = false;
         try {

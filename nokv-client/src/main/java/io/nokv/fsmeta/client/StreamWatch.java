@@ -40,7 +40,7 @@ final class StreamWatch implements Watch {
     }
 
     private final WatchLines lines;
-    private final Retries retries;
+    private final RetryScheduler retries;
     private final WatchSubtreeRequest request;
     private final long patienceNanos;
     private final BlockingQueue<Delivery> inbox = new LinkedBlockingQueue<>();
@@ -61,7 +61,7 @@ final class StreamWatch implements Watch {
 
     private boolean opened;
 
-    private StreamWatch(WatchLines lines, Retries retries, WatchSubtreeRequest request, long patienceNanos) {
+    private StreamWatch(WatchLines lines, RetryScheduler retries, WatchSubtreeRequest request, long patienceNanos) {
         this.lines = lines;
         this.retries = retries;
         this.patienceNanos = patienceNanos;
@@ -75,7 +75,7 @@ final class StreamWatch implements Watch {
      *
      * @param patienceNanos for that, and for every time that it has to be opened again
      */
-    static StreamWatch open(WatchLines lines, Retries retries, WatchSubtreeRequest request, long patienceNanos) {
+    static StreamWatch open(WatchLines lines, RetryScheduler retries, WatchSubtreeRequest request, long patienceNanos) {
         StreamWatch watch = new StreamWatch(lines, retries, request, patienceNanos);
         try {
             if (!watch.receive(patienceNanos)) {
@@ -190,7 +190,7 @@ final class StreamWatch implements Watch {
         if (losses++ == 0) {
             lostAt = now;
         }
-        long pause = retries.pauseNanos(losses);
+        long pause = RetryPolicy.pauseNanos(losses);
         boolean hopeless = now + pause - lostAt > patienceNanos || !opened && losses >= retries.maxAttempts();
         if (closed || retries.isClosed() || hopeless || !last.isPassing()) {
             end = last;

@@ -46,12 +46,12 @@ final class WatchLines {
         public void close() {}
     };
 
-    private final Retries retries;
+    private final RetryScheduler retries;
     private Shared shared;
     /** Whether the server knows only one watch for each call. */
     private boolean apart;
 
-    WatchLines(Retries retries) {
+    WatchLines(RetryScheduler retries) {
         this.retries = retries;
     }
 

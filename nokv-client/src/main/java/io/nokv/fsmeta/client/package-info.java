@@ -11,6 +11,8 @@
  * <li>a change that may have arrived and whose fate stays unknown is UNKNOWN_OUTCOME, never a plain failure.
  * </ul>
  *
+ * <p>{@link io.nokv.fsmeta.client.RetryPolicy} chooses the errors that are retried, and {@code RetryState} applies it to one call.
+ *
  * <p>In a cluster, {@code LeaderRouter} sends the first attempt of a call to the leader of its {@code Destination}, over a {@code LeaderConnection}.
  *
  * <p>Threads: everything public is thread-safe. Each client does its work on one event loop thread, which other clients

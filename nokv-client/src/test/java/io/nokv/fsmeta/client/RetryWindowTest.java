@@ -30,7 +30,8 @@ class RetryWindowTest {
     private final AtomicLong minutes = new AtomicLong();
     /** The time between attempts. As on a real clock, at least the random pause of up to a second passes. */
     private final AtomicLong pausedSeconds = new AtomicLong();
-    private final Retries retries = new Retries(loop, channel, "server", Integer.MAX_VALUE, new ServerFailover(1),
+    private final RetryScheduler retries = new RetryScheduler(loop, channel, "server", Integer.MAX_VALUE,
+            new ServerFailover(1),
             () -> TimeUnit.MINUTES.toNanos(minutes.get()) + TimeUnit.SECONDS.toNanos(pausedSeconds.get()));
 
     @AfterEach
@@ -56,7 +57,7 @@ class RetryWindowTest {
             @Override
             public void close() {}
         });
-        Exchange<Q, R> exchange = new Exchange<>(rpc, request, true, DEADLINE.toNanos(), retries);
+        Exchange<Q, R> exchange = new Exchange<>(rpc, request, RetryPolicy.DEFAULT, DEADLINE.toNanos(), retries);
         retries.send(exchange);
         Reason reason = assertThrows(NamespaceException.class, exchange::await).reason();
         return reason + " " + minutes.get();

@@ -102,7 +102,7 @@ class LossTest {
         NamespaceException other = new NamespaceException(Reason.OVERLOADED,
                 RegionUnavailable.describe("7", List.of(2L)));
         try (Served served = new Served(namespace)) {
-            NamespaceClient client = served.client(pipelined);
+            NamespaceClient client = served.client(served.options(pipelined).withMaxAttempts(1));
             for (NamespaceException sent : List.of(lost, lost.inStep(1), other)) {
                 namespace.answer(_ -> {
                     throw sent;

@@ -14,7 +14,8 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Session;
-import io.nokv.gateway.RetryingNamespace;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -140,7 +141,7 @@ final class FileData {
         } catch (IOException | NamespaceException | Errno.Refusal e) {
             int errno = Errno.ofOpenFile(e);
             if (e instanceof NamespaceException rejected
-                    ? RetryingNamespace.isTemporary(rejected)
+                    ? RetryPolicy.isTemporary(rejected.reason())
                     : errno == Errno.EIO) {
                 LOG.log(Level.WARNING, "cannot commit the writes of inode " + node.inode() + " yet: " + e);
                 throw new Errno.Refusal(Errno.EIO);
@@ -200,7 +201,7 @@ final class FileData {
         try {
             committed = send(node, batch);
         } catch (NamespaceException e) {
-            if (RetryingNamespace.isTemporary(e)) {
+            if (RetryPolicy.isTemporary(e.reason())) {
                 throw e;
             }
             batch.commit = null;
@@ -230,7 +231,7 @@ final class FileData {
             List<Extent> extents = batch.writes.seal();
             long time = node.known().mtimeNs();
             // Fencing: the open fails if the session has ended, and with it the locks. A restore ends all sessions.
-            commit = new WriteBatch.Commit(RetryingNamespace.newRequestId(), current,
+            commit = new WriteBatch.Commit(NamespaceClient.newRequestId(), current,
                     List.of(new Mutation.Open(mount, node.inode(), file.owners.isEmpty() ? current.id() : file.session),
                             new Mutation.WriteContent(mount, node.inode(), new ContentChange.Write(extents), time),
                             new Mutation.SetAttr(mount, node.inode(), null, null, null, null, null, null, time)));

@@ -3,6 +3,7 @@ package io.nokv.gateway.fuse;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
+import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.RetryingNamespace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,24 +27,30 @@ public final class FuseMount implements AutoCloseable {
         this.parts = parts;
     }
 
-    /** Mounts a directory of a namespace without a cache of names. */
+    /**
+     * Mounts a directory of a namespace without a cache of names.
+     *
+     * @deprecated pass the client and the {@link RetryPolicy#stop} of its policy
+     */
+    @Deprecated
     public static FuseMount mount(RetryingNamespace server, String mount, long root, MountContents contents,
             Path mountPoint) throws IOException {
-        return mount(server, mount, root, contents, mountPoint, Duration.ZERO);
+        return mount(server.namespace(), server::stopRetrying, mount, root, contents, mountPoint, Duration.ZERO);
     }
 
     /**
      * Mounts a directory of a namespace. The caller closes {@code contents} after the result.
      *
-     * @param server the client that {@code contents} uses too. Its retries end with the unmount
+     * @param durable the client that {@code contents} uses too
+     * @param stopRetries ends its retries, so that an outage does not delay the unmount
      * @param root the inode of the directory
      * @param mountPoint an existing local directory
      * @param nameCache how long the kernel may use a name without looking it up again. Unless it is zero, a call can act on a file that another client has
      *        just renamed
      */
-    public static FuseMount mount(RetryingNamespace server, String mount, long root, MountContents contents,
+    public static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root,
+            MountContents contents,
             Path mountPoint, Duration nameCache) throws IOException {
-        Namespace durable = server.namespace();
         Namespace namespace = AsynchronousCommits.of(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
@@ -58,7 +65,7 @@ public final class FuseMount implements AutoCloseable {
                 OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs);
                 FileLocks locks = new FileLocks(durable, mount, inodes, files, data, kernel, cache);
                 parts.push(CacheWatch.start(namespace, mount, inodes, cache, kernel, syncs, session)::close);
-                parts.push(server::stopRetrying);
+                parts.push(stopRetries);
                 parts.push(() -> inodes.open().forEach(data::flushOrDrop));
                 contents.repeat("write back the open files", WRITE_BACK, files::writeBack);
                 kernel.serve(new NamespaceFiles(namespace, mount, contents, inodes,

@@ -20,7 +20,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.gateway.RetryingNamespace;
+import io.nokv.fsmeta.client.RetryPolicy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +137,7 @@ final class Objects {
             }
             return true;
         } catch (NamespaceException e) {
-            if (RetryingNamespace.isTemporary(e)) {
+            if (RetryPolicy.isTemporary(e.reason())) {
                 throw e;
             }
             return false;

@@ -4,7 +4,7 @@ import io.nokv.fsmeta.api.AccessKey;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.gateway.RetryingNamespace;
+import io.nokv.fsmeta.client.RetryPolicy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +33,8 @@ public final class UserKeys implements AccessKeys, AutoCloseable {
     @Override
     public Namespace namespace(String id) {
         return clients.computeIfAbsent(id,
-                _ -> new RetryingNamespace(
-                        NamespaceClient.connect(options.withLogin(AccessKey.LOGIN_PREFIX + id, file.token(id))),
-                        options.deadline()).namespace());
+                _ -> NamespaceClient.connect(options.withLogin(AccessKey.LOGIN_PREFIX + id, file.token(id)))
+                        .withRetries(RetryPolicy.persistent(options.deadline())));
     }
 
     @Override

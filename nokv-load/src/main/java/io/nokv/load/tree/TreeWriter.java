@@ -4,9 +4,11 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.load.tree.Directory.Child;
 import io.nokv.load.tree.Directory.Segment;
 import io.nokv.load.tree.LinkWrites.Link;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * and sets the times of the finished directories. At most two windows are in memory.
  */
 public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
+    /** The policy of imports and loads, which should outlast an election or a restart of the server. */
+    public static final RetryPolicy RETRIES = RetryPolicy.persistent(Duration.ofMinutes(1));
+
     /** An entry weighs one per step, and one per this many bytes. */
     private static final int BYTES_PER_WEIGHT = 1024;
 

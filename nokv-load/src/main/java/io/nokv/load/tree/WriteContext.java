@@ -8,8 +8,6 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.Xattr;
 import java.time.Instant;
@@ -25,9 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -40,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 record WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters,
         SharedInodes shared, long nowNs) {
-    private static final int MAX_ATTEMPTS = 12;
     /** The client sends concurrent calls in one message. */
     private static final int CONCURRENT_LOOKUPS = 64;
 
@@ -54,36 +48,29 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         return new EntryPlanner(mount, source, new StepBatch(options.batch(), source, this::transact), nowNs);
     }
 
-    /** Commits steps, and retries after a conflict or an overload. Returns no results in a dry run. */
+    /** Commits steps, and retries after temporary errors. Returns no results in a dry run. */
     List<MutationResult> transact(List<Mutation> steps) {
         if (options.dryRun()) {
             return List.of();
         }
-        for (int attempt = 1;; attempt++) {
-            try {
-                if (options.adoptBlobs()) {
-                    adoptBlobs(steps);
-                }
-                List<MutationResult> results = options.token() == 0
-                        ? namespace.transact(steps, null)
-                        : CallContext.current().withEra(options.token()).call(() -> namespace.transact(steps, null));
-                counters.transactions.increment();
-                return results;
-            } catch (NamespaceException e) {
-                if ((e.reason() != Reason.CONFLICT && e.reason() != Reason.OVERLOADED) || attempt == MAX_ATTEMPTS) {
-                    throw e;
-                }
-                LockSupport
-                        .parkNanos(ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(1L << attempt)));
-            }
+        if (options.adoptBlobs()) {
+            adoptBlobs(steps);
         }
+        CallContext context = options.token() == 0
+                ? CallContext.current()
+                : CallContext.current().withEra(options.token());
+        List<MutationResult> results = context
+                .call(() -> TreeWriter.RETRIES.call(namespace, target -> target.transact(steps, null)));
+        counters.transactions.increment();
+        return results;
     }
 
     private void adoptBlobs(List<Mutation> steps) {
         steps.stream().flatMap(
                 step -> step instanceof Mutation.WriteContent write ? write.change().added().stream() : Stream.empty())
                 .map(Extent::blob).distinct().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS))
-                .forEach(blobs -> namespace.contents().adoptBlobs(mount, blobs, Uploads.MAX_LEASE_MILLIS));
+                .forEach(blobs -> TreeWriter.RETRIES.call(namespace,
+                        target -> target.contents().adoptBlobs(mount, blobs, Uploads.MAX_LEASE_MILLIS)));
     }
 
     boolean comparesXattrs(PathEntry entry) {

@@ -51,7 +51,8 @@ public final class FuseCommand extends GatewayCommand {
 
     @Override
     void serve(Backend backend) throws IOException, InterruptedException {
-        try (FuseMount fuse = FuseMount.mount(backend.server(), backend.mount(), root(backend), backend.contents(),
+        try (FuseMount fuse = FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
+                backend.contents(),
                 mountPoint, Duration.ofMillis(nameCacheMillis))) {
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
             fuse.awaitUnmount();
@@ -60,7 +61,7 @@ public final class FuseCommand extends GatewayCommand {
 
     private long root(Backend backend) {
         try {
-            Entry found = NamespacePath.find(backend.server().namespace(), backend.mount(), path);
+            Entry found = NamespacePath.find(backend.server(), backend.mount(), path);
             if (!found.attributes().isDirectory()) {
                 throw new CommandFailure(ExitCode.FAILED, "cannot mount " + path + ": it is not a directory");
             }

@@ -8,7 +8,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.gateway.RetryingNamespace;
+import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.server.cli.support.ClientArguments;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
 /** A command that serves the files of one mount, with the blob store that the mount records, until it is stopped. */
 abstract class GatewayCommand implements Callable<Integer> {
     /** The connections of a running gateway. */
-    record Backend(NamespaceClientOptions options, RetryingNamespace server, String mount, MountContents contents) {}
+    record Backend(NamespaceClientOptions options, NamespaceClient server, RetryPolicy retries, String mount,
+            MountContents contents) {}
 
     private final Terminal terminal;
 
@@ -72,18 +73,19 @@ abstract class GatewayCommand implements Callable<Integer> {
         }
         NamespaceClientOptions options = client.connect(Duration.ofMillis(timeoutMillis));
         try (NamespaceClient connection = NamespaceClient.connect(options)) {
-            RetryingNamespace server = new RetryingNamespace(connection, options.deadline());
-            MountStorage storage = server.namespace().mount(mount).storage();
+            RetryPolicy retries = RetryPolicy.persistent(options.deadline());
+            NamespaceClient server = connection.withRetries(retries);
+            MountStorage storage = server.mount(mount).storage();
             if (storage.blobStore().isEmpty() && storage.locationPrefixes().isEmpty()) {
                 throw new CommandFailure(ExitCode.FAILED,
                         "mount " + mount
                                 + " has no blob store; an administrator can set one with nokv mount set-storage");
             }
-            try (MountContents contents = MountContents.open(server.namespace(), mount, contentOptions)) {
-                if (!noCollect && !storage.blobStore().isEmpty() && mayCollect(server.namespace())) {
+            try (MountContents contents = MountContents.open(server, mount, contentOptions)) {
+                if (!noCollect && !storage.blobStore().isEmpty() && mayCollect(server)) {
                     contents.startCollecting();
                 }
-                serve(new Backend(options, server, mount, contents));
+                serve(new Backend(options, server, retries, mount, contents));
             }
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.FAILED, e.getMessage());

@@ -86,7 +86,7 @@ public final class S3Command extends GatewayCommand {
 
     private S3Server listen(Backend backend, @Nullable ServerTls tls, @Nullable UserKeys users) throws IOException {
         try {
-            return S3Server.start(backend.server().namespace(), backend.mount(), backend.contents(),
+            return S3Server.start(backend.server(), backend.mount(), backend.contents(),
                     new S3ServerOptions(new InetSocketAddress(listen, port),
                             tls == null ? null : tls.operators().context(), users, anonymous && !insecure));
         } catch (IOException e) {

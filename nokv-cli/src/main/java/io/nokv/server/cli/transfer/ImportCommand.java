@@ -125,7 +125,7 @@ public final class ImportCommand implements Callable<Integer> {
                 return new FollowRun(terminal, follow, write, open.namespace(), options.mount(), path)
                         .ofDirectory(options, source);
             }
-            ImportReport report = run(terminal, new TreeImport(open.namespace(), options, write.scratch()), options);
+            ImportReport report = run(terminal, new TreeImport(open.forLoading(), options, write.scratch()), options);
             long databaseBytes = embedded ? DataDirectory.bytes(where.dataDirectory()) : -1;
             if (write.json) {
                 ImportSummary.table(report, databaseBytes).print(terminal.out(), true);
@@ -156,7 +156,7 @@ public final class ImportCommand implements Callable<Integer> {
                     notice -> StatusLine.print(terminal, notice));
             return follow.follow
                     ? new FollowRun(terminal, follow, write, open.namespace(), into, path).ofBucket(objects, s3)
-                    : new BucketImportRun(terminal, write).run(objects, open.namespace(), into, path);
+                    : new BucketImportRun(terminal, write).run(objects, open.forLoading(), into, path);
         }
     }
 

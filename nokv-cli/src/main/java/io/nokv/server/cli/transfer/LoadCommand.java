@@ -107,7 +107,7 @@ public final class LoadCommand implements Callable<Integer> {
                     list.notices().forEach(notice -> StatusLine.print(terminal, notice));
                 }
                 rejected.beginWriting();
-                write(open.namespace(), list, options, directory);
+                write(open.forLoading(), list, options, directory);
             }
             summary.print(path, rejected.count(), write.json);
             return rejected.finish(rejected.count());

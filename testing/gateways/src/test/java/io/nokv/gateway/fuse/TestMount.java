@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.gateway.RetryingNamespace;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,11 +37,12 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
     static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout,
             Duration nameCache) throws IOException {
         assumeMountable();
-        RetryingNamespace server = new RetryingNamespace(client, timeout);
-        MountContents contents = MountContents.open(server.namespace(), MountedNamespace.MOUNT,
+        RetryPolicy retries = RetryPolicy.persistent(timeout);
+        Namespace server = client instanceof NamespaceClient remote ? remote.withRetries(retries) : client;
+        MountContents contents = MountContents.open(server, MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
         try {
-            return new TestMount(FuseMount.mount(server, MountedNamespace.MOUNT, root, contents,
+            return new TestMount(FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
                     Files.createDirectories(mountPoint), nameCache), contents);
         } catch (IOException e) {
             contents.close();

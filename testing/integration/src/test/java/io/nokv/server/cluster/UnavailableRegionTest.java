@@ -85,7 +85,7 @@ class UnavailableRegionTest {
                     MountMetrics.text(cluster.node(survivor).database().namespace(), true).lines()
                             .filter(line -> line.startsWith("nokv_mount_used_bytes")).toList());
             try (NamespaceClient client = NamespaceClient
-                    .connect(NamespaceClientOptions.of(cluster.node(survivor).grpcAddress(), 1))) {
+                    .connect(NamespaceClientOptions.of(cluster.node(survivor).grpcAddress(), 1).withMaxAttempts(2))) {
                 NamespaceException failure = assertThrows(NamespaceException.class,
                         () -> client.lookup("default", Long.parseLong(lostInode), FileName.of("account"), 0));
                 assertEquals(List.of(Reason.OVERLOADED, error), List.of(failure.reason(), failure.getMessage()));

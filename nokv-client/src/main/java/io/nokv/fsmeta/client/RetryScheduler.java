@@ -6,24 +6,20 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.nokv.base.retry.Backoff;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/**
- * When an exchange is sent again: after exponential back-off with full jitter (Brooker, "Exponential Backoff And Jitter",
- * 2015), as long as its deadline allows, and not more often than the client is told. Thread-safe.
- */
-final class Retries {
-    /** A waiting caller looks up at least this often, should a wake-up be lost with its event loop. */
+/** The timer that sends the exchanges of one channel again, at the times that their {@link RetryState} chooses. Thread-safe. */
+final class RetryScheduler {
+    /** A waiting caller polls at least this often, in case its wake-up is lost with the event loop. */
     static final long WAKE_NANOS = 1_000_000_000L;
-
-    private static final Backoff BACKOFF = Backoff.withFullJitter(20_000_000L, 1_000_000_000L);
 
     private final EventLoop loop;
     private final ManagedChannel channel;
@@ -33,14 +29,14 @@ final class Retries {
     private final LongSupplier clockNanos;
     private final UnresolvedRequests unresolved = new UnresolvedRequests();
 
-    /** Those between two attempts: when the client is closed nobody else would end them. */
+    /** The exchanges between two attempts. Only {@link #close} would end them after the event loop has stopped. */
     private final Set<Exchange<?, ?>> waiting = ConcurrentHashMap.newKeySet();
 
     /** Set once, before the first exchange. */
-    private volatile Transport transport;
+    private volatile @Nullable Transport transport;
     private volatile boolean closed;
 
-    Retries(EventLoop loop, ManagedChannel channel, String target, int maxAttempts,
+    RetryScheduler(EventLoop loop, ManagedChannel channel, String target, int maxAttempts,
             ServerFailover failover, LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
         this.failover = failover;
@@ -62,18 +58,16 @@ final class Retries {
         return clockNanos.getAsLong();
     }
 
-    /** The server, for messages. */
+    /** Returns the server, for messages. */
     String target() {
         return target;
     }
 
-    /** Schedules the next attempt; false when there shall be none. */
-    boolean again(Exchange<?, ?> exchange, int attempts) {
-        if (closed || attempts >= maxAttempts) {
-            return false;
-        }
-        long wait = pauseNanos(attempts);
-        if (!exchange.admitRetry(wait)) {
+    /** Schedules the next attempt, which needs at least {@code reserveNanos}. Returns false if there is none. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The exchange reports the result.
+    boolean again(Exchange<?, ?> exchange, RetryState state, long reserveNanos) {
+        long wait = closed || state.attempts() >= maxAttempts ? -1 : state.next(reserveNanos);
+        if (wait < 0) {
             return false;
         }
         waiting.add(exchange);
@@ -82,12 +76,12 @@ final class Retries {
         } catch (RejectedExecutionException e) {
             closed = true;
         }
-        return !closed || !waiting.remove(exchange); // not removed: close() ends it
+        return !closed || !waiting.remove(exchange); // If close() has removed the exchange, it also ends it.
     }
 
     /** Sends an exchange to the configured servers at once. */
     void send(Exchange<?, ?> exchange) {
-        transport.send(exchange);
+        Objects.requireNonNull(transport).send(exchange);
     }
 
     /**
@@ -104,16 +98,11 @@ final class Retries {
         }
     }
 
-    /** How long to wait after so many failures, at least 1. */
-    long pauseNanos(int failures) {
-        return 1 + BACKOFF.delayNanos(failures, ThreadLocalRandom.current().nextDouble());
-    }
-
     int maxAttempts() {
         return maxAttempts;
     }
 
-    /** A call of its own, for what goes on longer than an exchange. */
+    /** Creates a streaming call. */
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method) {
         channel.resetConnectBackoff();
         return channel.newCall(method, CallOptions.DEFAULT);
@@ -121,8 +110,8 @@ final class Retries {
 
     private void next(Exchange<?, ?> exchange) {
         if (waiting.remove(exchange)) {
-            channel.resetConnectBackoff(); // ours is the back-off that counts
-            transport.send(exchange);
+            channel.resetConnectBackoff(); // The retry policy has already paused.
+            send(exchange);
         }
     }
 
@@ -130,10 +119,10 @@ final class Retries {
         return closed;
     }
 
-    /** No further attempts. */
+    /** Ends the exchanges that wait for another attempt. */
     void close() {
         closed = true;
-        for (Exchange<?, ?> exchange : waiting) {
+        for (Exchange<?, ?> exchange : List.copyOf(waiting)) {
             if (waiting.remove(exchange)) {
                 exchange.lost(Status.CANCELLED.withDescription("the client was closed"), false);
             }
