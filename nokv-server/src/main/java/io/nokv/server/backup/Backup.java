@@ -37,6 +37,11 @@ public record Backup(String name, long version, String layout, List<Part> parts,
         String incarnation() {
             return database + "/" + restoreId;
         }
+
+        /** Returns a short form of {@link #incarnation} for display. */
+        public String databaseId() {
+            return Part.hex(checksum(incarnation()));
+        }
     }
 
     static final String SUFFIX = ".json";

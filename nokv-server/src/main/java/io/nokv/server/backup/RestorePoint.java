@@ -1,7 +1,6 @@
 package io.nokv.server.backup;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.ContentKeys;
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> warnings) {
     /** The times that a backup can restore, both inclusive. */
     public record Coverage(Instant from, Instant to) {
-        public static Coverage of(Backup backup, Backup.Origin origin) {
-            return new Coverage(timeOf(Math.min(origin.fromVersion(), backup.version())), timeOf(backup.version()));
+        public static Coverage of(BackupInventory.Entry backup) {
+            return new Coverage(timeOf(Math.min(backup.origin().fromVersion(), backup.version())),
+                    timeOf(backup.version()));
         }
 
         private static Instant timeOf(long version) {
@@ -40,72 +41,72 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
         }
     }
 
-    /** Selects a backup by its name, or else the newest. */
+    /**
+     * Selects a backup by its name, or else the newest.
+     *
+     * @throws NokvException INVALID_ARGUMENT without a name, unless all backups are known to be of one database. After a lost disk, the newest can be
+     *         that of the empty database which took its place
+     */
     public static RestorePoint of(BackupDirectory backups, @Nullable String name) {
         Backup backup = backups.find(name);
-        Backup.Origin origin = backup.origin();
-        List<String> warnings = new ArrayList<>();
-        if (name == null && origin != null) {
-            // After a lost disk, the newest backup can be that of the empty database which took its place, or that of a drill.
-            readable(backups, new ArrayList<>()).reversed().stream()
-                    .filter(other -> other.origin() != null
-                            && !other.origin().incarnation().equals(origin.incarnation()))
-                    .findFirst().ifPresent(other -> warnings.add("the location also has backups of another database, "
-                            + "the newest of which is " + other.name() + "; to restore that one, specify --backup"));
+        if (name == null && backups.names().size() > 1) {
+            BackupInventory inventory = BackupInventory.read(backups);
+            requireChoice("the location has backups of several databases, or of a database and its restored copy",
+                    inventory.newestOfEachDatabase(), inventory);
         }
-        return new RestorePoint(backup, null, warnings);
+        return new RestorePoint(backup, null, List.of());
     }
 
     /**
      * Selects the first backup that covers a time. It has lost the fewest of the snapshots that existed then.
      *
      * @param name the only backup to consider, or null
-     * @throws NokvException INVALID_ARGUMENT, naming the covered ranges, if none covers the time; or if backups of several databases do
+     * @throws NokvException INVALID_ARGUMENT, naming the covered ranges, if none covers the time; or if backups of several databases may do so
      */
     public static RestorePoint asOf(BackupDirectory backups, @Nullable String name, Instant time) {
-        List<String> warnings = new ArrayList<>();
-        Map<String, Backup> covering = new LinkedHashMap<>();
+        if (name != null) {
+            backups.origin(backups.find(name)); // Fails for a missing or unreadable backup.
+        }
+        BackupInventory inventory = BackupInventory.read(backups);
+        Map<String, BackupInventory.Entry> covering = new LinkedHashMap<>();
         List<Coverage> ranges = new ArrayList<>();
-        for (Backup backup : name == null ? readable(backups, warnings) : List.of(backups.find(name))) {
-            try {
-                Backup.Origin origin = backups.origin(backup);
-                ranges.add(Coverage.of(backup, origin));
+        for (BackupInventory.Entry entry : inventory.entries()) {
+            if (name == null || name.equals(entry.name())) {
+                ranges.add(Coverage.of(entry));
                 if (ranges.getLast().contains(time)) {
-                    covering.putIfAbsent(origin.incarnation(), backup);
+                    covering.putIfAbsent(entry.origin().incarnation(), entry);
                 }
-            } catch (NokvException e) {
-                warnings.add("cannot read backup " + backup.name() + ": " + e.getMessage());
             }
         }
         if (covering.isEmpty()) {
             throw NokvException.invalid("no backup covers " + time + "; the covered ranges are: " + describe(ranges)
-                    + warnings.stream().map(warning -> "; " + warning).collect(Collectors.joining()));
+                    + inventory.unreadable().values().stream().map(error -> "; " + error)
+                            .collect(Collectors.joining()));
         }
-        if (covering.size() > 1) {
-            throw NokvException
-                    .invalid("backups of several databases, or of a database and its restored copy, cover " + time
-                            + "; choose one with --backup: "
-                            + covering.values().stream().map(Backup::name).collect(Collectors.joining(", ")));
+        if (name == null) {
+            requireChoice("backups of several databases, or of a database and its restored copy, cover " + time,
+                    List.copyOf(covering.values()), inventory);
         }
-        Backup backup = covering.values().iterator().next();
+        Backup backup = backups.read(covering.values().iterator().next().name());
         Timestamp version = Timestamp.ofMillis(time.toEpochMilli() + 1).previous();
+        List<String> warnings = new ArrayList<>();
         return new RestorePoint(backup,
                 version.value() < backup.version() ? rewind(backups, backup, version, warnings) : null, warnings);
     }
 
-    private static List<Backup> readable(BackupDirectory backups, List<String> warnings) {
-        List<Backup> readable = new ArrayList<>();
-        for (String name : backups.names()) {
-            try {
-                readable.add(backups.read(name));
-            } catch (NokvException e) {
-                if (e.code() != FailureCode.CORRUPTION && e.code() != FailureCode.UNSUPPORTED_VERSION) {
-                    throw e;
-                }
-                warnings.add(String.valueOf(e.getMessage()));
-            }
+    /** Fails if there are several candidates, or if an unreadable backup may be another one. */
+    private static void requireChoice(String ambiguity, List<BackupInventory.Entry> candidates,
+            BackupInventory inventory) {
+        if (candidates.size() == 1 && inventory.unreadable().isEmpty()) {
+            return;
         }
-        return readable;
+        String reason = inventory.unreadable().entrySet().stream().filter(_ -> candidates.size() <= 1).findFirst()
+                .map(one -> "cannot check which database backup " + one.getKey() + " belongs to: " + one.getValue())
+                .orElse(ambiguity);
+        throw NokvException.invalid(reason + "; nothing was restored; choose one with --backup: " + candidates.stream()
+                .map(entry -> String.format(Locale.ROOT, "%s (database %s, %,d bytes)", entry.name(),
+                        entry.origin().databaseId(), entry.bytes()))
+                .collect(Collectors.joining(", ")));
     }
 
     /** Lists the ranges, with those that overlap merged. */

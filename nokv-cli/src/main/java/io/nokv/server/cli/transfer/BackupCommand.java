@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
+import io.nokv.server.backup.BackupInventory;
 import io.nokv.server.backup.BackupJob;
 import io.nokv.server.backup.BackupLocation;
 import io.nokv.server.backup.Pace;
@@ -20,8 +21,6 @@ import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -57,7 +56,7 @@ public final class BackupCommand implements Callable<Integer> {
             + "earlier; 0 for no hold. Default: 30d.")
     private long holdMillis = BackupJob.DEFAULT_HOLD_MILLIS;
 
-    @Option(names = "--list", description = "Lists the existing backups and the times that they cover, instead of creating one.")
+    @Option(names = "--list", description = "Lists the existing backups, their databases and the times that they cover, instead of creating one.")
     private boolean list;
 
     @Option(names = "--verify", description = "Verifies every byte of the existing backups instead of creating one. Exits with 1 if a "
@@ -149,51 +148,51 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private int look(BackupLocation location) {
-        Table table = verify
-                ? new Table("name", "version", "files", "bytes", "damage")
-                : new Table("name", "version", "files", "bytes", "covers_from", "covers_to");
-        boolean damaged = false;
         try (BackupDirectory backups = location.open(() -> s3.connection(terminal))) {
-            if (verify && backups.names().isEmpty()) {
-                throw new CommandFailure(ExitCode.FAILED, directory + " contains no complete backup");
-            }
-            for (String name : backups.names()) {
-                Backup backup;
-                try {
-                    backup = backups.read(name);
-                } catch (NokvException e) {
-                    if (!verify || e.code() != FailureCode.CORRUPTION) {
-                        throw e;
-                    }
-                    // The other backups may be whole.
-                    damaged = true;
-                    table.row(name, null, null, null, e.getMessage());
-                    continue;
+            return verify ? verify(backups) : list(backups);
+        }
+    }
+
+    private int list(BackupDirectory backups) {
+        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database");
+        BackupInventory inventory = BackupInventory.read(backups);
+        for (BackupInventory.Entry entry : inventory.entries()) {
+            RestorePoint.Coverage coverage = RestorePoint.Coverage.of(entry);
+            table.row(entry.name(), entry.version(), entry.files(), entry.bytes(), coverage.from().toString(),
+                    coverage.to().toString(), entry.origin().databaseId());
+        }
+        inventory.unreadable().keySet().forEach(name -> table.row(name, null, null, null, null, null, null));
+        table.print(terminal.out(), json);
+        inventory.unreadable()
+                .forEach((name, error) -> terminal.err().println("cannot read backup " + name + ": " + error));
+        return inventory.unreadable().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private int verify(BackupDirectory backups) {
+        if (backups.names().isEmpty()) {
+            throw new CommandFailure(ExitCode.FAILED, directory + " contains no complete backup");
+        }
+        Table table = new Table("name", "version", "files", "bytes", "damage");
+        boolean damaged = false;
+        for (String name : backups.names()) {
+            Backup backup;
+            try {
+                backup = backups.read(name);
+            } catch (NokvException e) {
+                if (e.code() != FailureCode.CORRUPTION) {
+                    throw e;
                 }
-                List<Object> row = new ArrayList<>(
-                        List.of(name, backup.version(), backup.parts().size(), backup.bytes()));
-                if (verify) {
-                    List<String> damages = backups.verify(backup);
-                    damaged |= !damages.isEmpty();
-                    row.add(damages.isEmpty() ? "none" : String.join("; ", damages));
-                } else {
-                    row.addAll(coverage(backups, backup));
-                }
-                table.row(row.toArray());
+                // The other backups may be whole.
+                damaged = true;
+                table.row(name, null, null, null, e.getMessage());
+                continue;
             }
+            List<String> damages = backups.verify(backup);
+            damaged |= !damages.isEmpty();
+            table.row(name, backup.version(), backup.parts().size(), backup.bytes(),
+                    damages.isEmpty() ? "none" : String.join("; ", damages));
         }
         table.print(terminal.out(), json);
         return damaged ? ExitCode.FAILED : ExitCode.OK;
-    }
-
-    /** Returns the first and last time that a backup covers. Both are null if they are not in its list, and its parts cannot be read. */
-    private List<String> coverage(BackupDirectory backups, Backup backup) {
-        try {
-            RestorePoint.Coverage coverage = RestorePoint.Coverage.of(backup, backups.origin(backup));
-            return List.of(coverage.from().toString(), coverage.to().toString());
-        } catch (NokvException e) {
-            terminal.err().println("warning: cannot read backup " + backup.name() + ": " + e.getMessage());
-            return Arrays.asList(null, null);
-        }
     }
 }

@@ -46,7 +46,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR|FILE", description = "The backup directory or file, or s3://BUCKET/PREFIX.")
     private String directory;
 
-    @Option(names = "--backup", paramLabel = "NAME", description = "The backup to restore, as shown by nokv backup --list. Default: the newest.")
+    @Option(names = "--backup", paramLabel = "NAME", description = "The backup to restore, as shown by nokv backup --list. Default: the newest, if all backups "
+            + "are of one database.")
     private String name;
 
     @Option(names = "--as-of", paramLabel = "TIME", description = "Restores the state at this time, such as 2026-01-31T08:30Z, from the history in the "

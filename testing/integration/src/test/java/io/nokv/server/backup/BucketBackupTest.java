@@ -96,7 +96,9 @@ final class BucketBackupTest {
                 assertEquals(WholeNamespace.at(server.database().namespace(), 0),
                         restored(location, holds.getFirst().backup()));
             }
-            assertTrue(nokv("restore", location, "--mount", "default", "--to-mount", "copy", "--addr",
+            assertTrue(nokv("restore", location, "--backup",
+                    two.database().namespace().contents().holds().getFirst().backup(), "--mount", "default",
+                    "--to-mount", "copy", "--addr",
                     one.grpcAddress()).expect(0).out().contains("2 entries"));
         }
     }

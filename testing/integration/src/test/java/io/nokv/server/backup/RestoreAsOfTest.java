@@ -309,6 +309,30 @@ final class RestoreAsOfTest {
     }
 
     @Test
+    void theListShowsTheDatabasesAndADamagedListHidesNone() throws IOException {
+        String ofLost;
+        String ofEmpty;
+        try (Database lost = open("lost", 3_600_000)) {
+            ofLost = backUp(lost).name();
+        }
+        try (Database empty = open("empty", 3_600_000)) {
+            backUp(empty);
+            ofEmpty = backUp(empty).name();
+        }
+        List<String> databases = new ObjectMapper()
+                .readTree(CapturedRun.of("backup", backups(), "--list", "--json").expect(0).out())
+                .findValuesAsText("database");
+        assertEquals(List.of(0, 1, 1), databases.stream().map(databases::indexOf).toList());
+
+        Files.writeString(Path.of(backups(), ofLost + ".json"), "damaged");
+        String target = directory.resolve("restored").toString();
+        String error = CapturedRun.of("restore", backups(), "--data", target).expect(1).err();
+        assertTrue(error.contains("cannot check which database backup " + ofLost), error);
+        assertTrue(CapturedRun.of("backup", backups(), "--list").expect(1).out().contains(ofEmpty));
+        CapturedRun.of("restore", backups(), "--backup", ofEmpty, "--data", target).expect(0);
+    }
+
+    @Test
     void aSecondDatabaseAtTheLocationIsNotRestoredSilently() {
         try (Database lost = open("lost", 3_600_000); Database empty = open("empty", 3_600_000)) {
             make(lost.namespace(), ROOT, "f", NewInode.file(0644));
@@ -318,9 +342,10 @@ final class RestoreAsOfTest {
             backUp(empty);
             assertTrue(restore("restored", both.time()).expect(1).err().contains("several databases"));
             restore("restored", both.time(), "--backup", name).expect(0);
-            String warning = CapturedRun.of("restore", backups(), "--data", directory.resolve("newest").toString())
-                    .expect(0).err();
-            assertTrue(warning.contains("another database, the newest of which is " + name), warning);
+            String error = CapturedRun.of("restore", backups(), "--data", directory.resolve("newest").toString())
+                    .expect(1).err();
+            assertTrue(error.contains("several databases") && error.contains(name), error);
+            assertFalse(Files.exists(directory.resolve("newest")));
 
             Moment drill = moment(lost.namespace());
             try (Database copy = open("restored", 3_600_000)) {
