@@ -3,8 +3,7 @@ package io.nokv.hadoop;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -22,14 +21,14 @@ final class TestDatabase implements AutoCloseable {
     static final String PASSWORD = "secret";
 
     private final Path directory;
-    private final StandaloneServer server;
+    private final LocalServer server;
     private final NamespaceClient client;
 
     TestDatabase(Path directory) throws IOException {
         this.directory = directory;
         Path password = Files.writeString(directory.resolve("password"), PASSWORD);
-        server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withAdminPasswordFile(password.toString()));
+        server = LocalServer.start(directory.resolve("data"),
+                LocalServer.config().withAdminPasswordFile(password.toString()));
         client = NamespaceClient.connect(NamespaceClientOptions.of(address(), 1).withLogin("admin", PASSWORD));
     }
 

@@ -15,8 +15,7 @@ import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -60,8 +59,7 @@ class TrainingJobTest {
     void aJobIsInterruptedAndGoesOnWithItsVersion() throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             String[] address = server.grpcAddress().split(":");
             client = NamespaceClient.connect(address[0], Integer.parseInt(address[1]));
             blobs = MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withBlobDirectory(directory));

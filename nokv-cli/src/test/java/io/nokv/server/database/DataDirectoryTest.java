@@ -12,6 +12,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.testing.LocalServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ class DataDirectoryTest {
         Path data = Files.createDirectory(directory.resolve("data"));
         Path marker = Files.writeString(data.resolve("nokv.format"), format);
         try (ServerSocket reserved = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0)
+            NokvConfig config = LocalServer.config()
                     .withCluster(new ClusterSection(null, null, "127.0.0.1:" + reserved.getLocalPort(), null));
             NokvException e = assertThrows(NokvException.class, () -> ClusterNode.start(data, config).close());
             assertEquals(format, Files.readString(marker));

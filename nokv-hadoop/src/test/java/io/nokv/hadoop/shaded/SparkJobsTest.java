@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.content.s3.S3Clients;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Minio;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -32,7 +31,7 @@ class SparkJobsTest {
     private static final int COMMITS = 4;
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
 
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static Minio minio;
     private static S3Clients buckets;
     private static PythonSession spark;
@@ -59,7 +58,7 @@ class SparkJobsTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         server = closedLater(
-                StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0)));
+                LocalServer.start(directory.resolve("data")));
         minio = closedLater(Minio.start(directory));
         buckets = closedLater(Buckets.of(minio));
         buckets.client().createBucket(request -> request.bucket("blobs"));

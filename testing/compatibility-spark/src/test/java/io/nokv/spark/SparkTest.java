@@ -8,8 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CommandLineRun;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,12 +44,12 @@ class SparkTest {
 
     @TempDir
     static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static SparkSession spark;
 
     @BeforeAll
     static void start() throws SQLException {
-        server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory);
         try (Connection c = DriverManager.getConnection(url() + "?timeZone=UTC"); Statement s = c.createStatement()) {
             s.executeUpdate("INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), 'data', 'DIRECTORY')");
             s.executeUpdate("INSERT INTO entries (parent, name, size, mtime) VALUES "

@@ -10,7 +10,7 @@ import io.nokv.server.avatica.AvaticaAddOn;
 import io.nokv.server.config.AvaticaSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -63,19 +63,19 @@ class AvaticaListenerTest {
     }
 
     private NokvConfig config(int port, String authentication, boolean needsCertificate) {
-        return NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0)
+        return LocalServer.config()
                 .withTls(new TlsSection(TLS.resolve("server.crt").toString(), TLS.resolve("server.key").toString(),
                         TLS.resolve("ca.crt").toString(), needsCertificate))
                 .withAvatica(new AvaticaSection(port, authentication, directory.resolve("passwords").toString()));
     }
 
-    private StandaloneServer start(NokvConfig config) {
-        StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config);
+    private LocalServer start(NokvConfig config) {
+        LocalServer server = LocalServer.start(directory.resolve("data"), config);
         server.database().namespace().users().create("root", null, true);
         return server;
     }
 
-    private String url(StandaloneServer server, String authentication, String serialization) {
+    private String url(LocalServer server, String authentication, String serialization) {
         return "jdbc:avatica:remote:url=https://" + server.avaticaAddress() + ";serialization=" + serialization
                 + ";truststore=" + directory.resolve("trust.p12") + ";truststore_password=changeit;authentication="
                 + authentication;
@@ -151,7 +151,7 @@ class AvaticaListenerTest {
     @CsvSource({"basic, BASIC, json", "digest, DIGEST, protobuf"})
     void theStockDriverRunsTheTutorialOverTls(String configured, String authentication, String serialization)
             throws Exception {
-        try (StandaloneServer server = start(config(0, configured, false))) {
+        try (LocalServer server = start(config(0, configured, false))) {
             String url = url(server, authentication, serialization);
             try (Connection root = connect(url, "root", "secret")) {
                 runTutorial(root);
@@ -175,7 +175,7 @@ class AvaticaListenerTest {
 
     @Test
     void aRequiredClientCertificateIsRequiredHereToo() {
-        try (StandaloneServer server = start(config(0, "basic", true))) {
+        try (LocalServer server = start(config(0, "basic", true))) {
             String url = url(server, "BASIC", "protobuf");
             assertThrows(RuntimeException.class, () -> connect(url, "root", "secret").close());
         }
@@ -197,7 +197,7 @@ class AvaticaListenerTest {
 
     @Test
     void aTransactionThatTheServerHasNoRecordOfFails() throws SQLException {
-        try (StandaloneServer server = start(config(0, "basic", false));
+        try (LocalServer server = start(config(0, "basic", false));
                 Connection connection = connect(url(server, "BASIC", "protobuf") + ";transparent_reconnection=true",
                         "root", "secret")) {
             run(connection, "BEGIN");

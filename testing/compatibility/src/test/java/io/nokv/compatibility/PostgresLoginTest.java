@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.ScramVerifier;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -19,21 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users of a server, as clients of PostgreSQL log in: by SCRAM-SHA-256, which never sends the password. */
 class PostgresLoginTest {
-    private static Connection connect(StandaloneServer server, String user, String password) throws SQLException {
+    private static Connection connect(LocalServer server, String user, String password) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:postgresql://" + server.postgresAddress() + "/default?connectTimeout=0&sslmode=disable", user,
                 password);
     }
 
-    private static String refusal(StandaloneServer server, String user, String password) {
+    private static String refusal(LocalServer server, String user, String password) {
         SQLException refused = assertThrows(SQLException.class, () -> connect(server, user, password).close());
         return refused.getSQLState() + " " + refused.getMessage();
     }
 
     @Test
     void onlyTheRightPasswordLetsIn(@TempDir Path directory) throws SQLException {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             try (Connection first = connect(server, "anybody", "")) {
                 RunningServer.change(first, "CREATE USER ada SUPERUSER PASSWORD 'l''ace'");
             }
@@ -50,8 +48,7 @@ class PostgresLoginTest {
 
     @Test
     void passwordsThatSaslPrepChangesOrForbidsWorkWithBothDrivers(@TempDir Path directory) throws SQLException {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             try (Connection first = connect(server, "anybody", "")) {
                 RunningServer.change(first, "CREATE USER root SUPERUSER PASSWORD 'root'");
             }

@@ -1,15 +1,9 @@
 package io.nokv.compatibility;
 
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.nokv.server.testing.LocalServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -23,35 +17,11 @@ final class RunningServer implements BeforeAllCallback {
             + "(INODE_OF('/data'), 'b', 20, 384, TIMESTAMP '2026-02-02 12:30:00'), "
             + "(INODE_OF('/data'), 'c', 300, 420, TIMESTAMP '2026-03-03 23:59:59.5')";
 
-    private StandaloneServer server;
-
-    /** What JUnit closes after the last test. */
-    private record Owned(Path directory, StandaloneServer server) implements AutoCloseable {
-        static Owned start() {
-            try {
-                Path directory = Files.createTempDirectory("nokv-compatibility");
-                return new Owned(directory,
-                        StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0)));
-            } catch (IOException e) {
-                throw new AssertionError(e);
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            server.close();
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
-    }
+    private LocalServer server;
 
     @Override
     public void beforeAll(ExtensionContext context) throws SQLException {
-        server = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(Owned.class, _ -> Owned.start(), Owned.class).server();
+        server = LocalServer.shared(context, RunningServer.class, _ -> {});
         try (Connection c = connect()) {
             change(c, "DELETE FROM entries WHERE parent = INODE_OF('/data')");
             change(c, "DELETE FROM entries WHERE parent = INODE_OF('/')");

@@ -7,8 +7,7 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -46,8 +45,7 @@ class GatewayArgumentsTest {
 
     @Test
     void aPasswordNeedsNoTlsForSeveralLoopbackAddresses() {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
                 NamespaceClient client = NamespaceClient.connect(NamespaceClientOptions
                         .of(server.grpcAddress() + "," + server.grpcAddress(), 1).withLogin("ada", "password"))) {
             assertEquals(1, client.mounts().size());

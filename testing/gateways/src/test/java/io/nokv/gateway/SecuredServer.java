@@ -11,9 +11,8 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.ClientTls;
 import io.nokv.testing.SourceTree;
 import java.io.IOException;
@@ -44,7 +43,7 @@ public final class SecuredServer implements AutoCloseable {
     /** An access key with its secret. */
     public record Key(String id, String secret) {}
 
-    private final StandaloneServer server;
+    private final LocalServer server;
     private final Path keyFile;
     private final Path passwordFile;
 
@@ -52,7 +51,7 @@ public final class SecuredServer implements AutoCloseable {
         keyFile = Files.writeString(directory.resolve("s3.key"), "0123456789abcdef".repeat(3) + "\n");
         Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
         passwordFile = Files.writeString(directory.resolve("password"), PASSWORD);
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0)
+        server = LocalServer.start(directory.resolve("data"), LocalServer.config()
                 .withTls(new TlsSection(TLS.resolve("server.crt").toString(), TLS.resolve("server.key").toString(),
                         null, null)));
         namespace().contents().setStorage(MOUNT, storage);

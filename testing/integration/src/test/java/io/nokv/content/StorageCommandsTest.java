@@ -11,8 +11,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,9 +68,8 @@ class StorageCommandsTest {
     void anOperatorSetsChecksAndCollectsAStore() throws Exception {
         Path store = directory.resolve("blobs");
         Path data = directory.resolve("data");
-        try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0));
-                NamespaceClient client = NamespaceClient.connect("127.0.0.1",
-                        Integer.parseInt(server.grpcAddress().replaceFirst(".*:", "")));
+        try (LocalServer server = LocalServer.start(data);
+                NamespaceClient client = server.connect();
                 Connection connection = DriverManager
                         .getConnection("jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT);
                 Statement sql = connection.createStatement();

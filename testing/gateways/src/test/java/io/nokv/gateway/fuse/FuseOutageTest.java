@@ -17,7 +17,7 @@ import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
 import io.nokv.testing.Tier;
@@ -45,7 +45,7 @@ class FuseOutageTest {
 
     @TempDir
     Path scratch;
-    private StandaloneServer server;
+    private LocalServer server;
     private int port;
 
     @BeforeEach
@@ -62,7 +62,7 @@ class FuseOutageTest {
 
     /** Starts a server, at the address of the previous one if there was one. */
     private void startServer(String data) {
-        server = StandaloneServer.start(scratch.resolve(data), NokvConfig.defaults().withPorts(null, 0, port, 0));
+        server = LocalServer.start(scratch.resolve(data), NokvConfig.defaults().withPorts(null, 0, port, 0));
         port = HostPort.parse(server.grpcAddress()).port();
     }
 
@@ -97,7 +97,7 @@ class FuseOutageTest {
         startServer("data");
         Path mounted = scratch.resolve("mounted");
         String backups = scratch.resolve("backups").toString();
-        try (NamespaceClient client = NamespaceClient.connect(server.grpcAddress(), 1);
+        try (NamespaceClient client = server.connect();
                 TestMount mount = TestMount.on(mounted, client, scratch.resolve("blobs"))) {
             Path kept = Files.writeString(mounted.resolve("kept"), "in the backup");
             CapturedRun.of("backup", backups, "--addr", server.grpcAddress()).expect(0);

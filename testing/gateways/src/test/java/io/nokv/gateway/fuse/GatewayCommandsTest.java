@@ -18,8 +18,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.gateway.SecuredServer;
 import io.nokv.server.cli.support.HostPort;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.Minio;
@@ -164,8 +163,7 @@ class GatewayCommandsTest {
 
     @Test
     void theReleasedCommandLinesShareABlobDirectory() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(scratch.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"))) {
             Path mounted = Files.createDirectory(scratch.resolve("mounted"));
             String blobs = scratch.resolve("blobs").toString();
             try {

@@ -1,8 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -19,9 +18,8 @@ record TestServer(NamespaceClient client, Runnable release) implements AutoClose
 
     /** Starts a single server in this process. */
     static TestServer standalone(Path scratch) throws IOException {
-        StandaloneServer server = StandaloneServer.start(scratch.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0));
-        return new TestServer(NamespaceClient.connect(server.grpcAddress(), 1), server::close);
+        LocalServer server = LocalServer.start(scratch.resolve("data"));
+        return new TestServer(server.connect(), server::close);
     }
 
     @Override

@@ -14,8 +14,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.BufferedReader;
@@ -55,13 +54,13 @@ class S3GatewayTest {
 
     @TempDir
     static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static NamespaceClient client;
     private static S3Gateway gateway;
 
     @BeforeAll
     static void start() throws IOException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         String address = server.grpcAddress();
         client = NamespaceClient.connect("127.0.0.1", Integer.parseInt(address.substring(address.indexOf(':') + 1)));
         gateway = S3Gateway.start(client, MOUNT, directory.resolve("s3"), 0, Map.of());

@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
@@ -29,7 +28,7 @@ class S3ToolsTest {
 
     @TempDir
     Path directory;
-    private StandaloneServer server;
+    private LocalServer server;
     private NamespaceClient client;
     private S3Gateway gateway;
 
@@ -37,8 +36,8 @@ class S3ToolsTest {
     void start() throws IOException {
         Tools.require("the conda-forge environment s3 (it needs micromamba and the option --all)",
                 Files.exists(TOOLS.resolve("installed")));
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
-        client = NamespaceClient.connect(server.grpcAddress(), 1);
+        server = LocalServer.start(directory.resolve("data"));
+        client = server.connect();
         gateway = S3Gateway.start(client, "default", directory.resolve("s3"), 0, Map.of(KEY, SECRET));
         Path tree = Files.createDirectories(directory.resolve("tree/a b/c+d"));
         Files.writeString(tree.resolve("small"), "small");

@@ -11,8 +11,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,7 +86,7 @@ class AccessMatrixTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer server;
+    private LocalServer server;
     private LocalNamespace all;
     /** By place. */
     private final Map<String, Long> inodes = new TreeMap<>();
@@ -95,7 +94,7 @@ class AccessMatrixTest {
 
     @BeforeEach
     void start() throws SQLException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         all = server.database().namespace();
         all.registerMount(MOUNT);
         all.registerMount("secret");

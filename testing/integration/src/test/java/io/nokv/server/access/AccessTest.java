@@ -13,8 +13,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,11 +39,11 @@ class AccessTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer server;
+    private LocalServer server;
 
     @BeforeEach
     void start() throws SQLException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         LocalNamespace all = server.database().namespace();
         for (String mount : List.of("shared", "secret")) {
             all.registerMount(mount);

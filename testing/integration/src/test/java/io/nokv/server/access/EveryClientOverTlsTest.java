@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -32,14 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EveryClientOverTlsTest {
     private static final String AUTHORITY = Certificates.file("ca.crt").toString();
 
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static long hiddenDirectory;
     private static long hiddenFile;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws SQLException {
-        server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0).withTls(Certificates.of("server")));
+        server = LocalServer.start(directory.resolve("data"),
+                LocalServer.config().withTls(Certificates.of("server")));
         try (Connection anybody = connect(""); Statement statement = anybody.createStatement()) {
             statement.execute("CREATE USER root SUPERUSER PASSWORD 'babbage'");
         }

@@ -12,8 +12,7 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.trees.TreeReader;
 import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
@@ -34,8 +33,7 @@ final class RevokedReadersTest {
 
     @Test
     void cursorsAndFetchesFail(@TempDir Path directory) throws SQLException {
-        try (StandaloneServer server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory)) {
             String postgres = "jdbc:postgresql://" + server.postgresAddress() + "/default";
             try (Connection first = DriverManager.getConnection(postgres, "root", "");
                     Statement setUp = first.createStatement()) {

@@ -10,8 +10,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,13 +34,13 @@ class SubtreeAccessTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer server;
+    private LocalServer server;
     private Connection admin;
     private Connection ada;
 
     @BeforeEach
     void start() throws SQLException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         admin = connect("root");
         for (String statement : List.of("CREATE USER root SUPERUSER PASSWORD 'p'")) {
             answer(admin, statement);

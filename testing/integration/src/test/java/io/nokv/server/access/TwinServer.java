@@ -32,6 +32,7 @@ import io.nokv.server.database.HotDirectory;
 import io.nokv.server.doctor.Finding;
 import io.nokv.server.http.OperatorEndpoint;
 import io.nokv.server.supervisor.ClientServers;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.api.SqlEngine;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -66,7 +67,7 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
     /** The mounts whose journals {@link #settle} brings up to date. */
     List<String> journaled = List.of();
 
-    private final NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+    private final NokvConfig config = LocalServer.config();
     private final ManualClock clock = new ManualClock();
     /** One sequence for each calling class, because background work draws numbers at different times in the two servers. */
     private final Map<String, Random> entropy = new ConcurrentHashMap<>();

@@ -12,9 +12,8 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,13 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
 class UserIdsTest {
     private static final String MOUNT = "default";
 
-    private static StandaloneServer server;
+    private static LocalServer server;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack("nokv-2-users", data);
-        server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(data);
     }
 
     @AfterAll

@@ -14,10 +14,9 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import io.nokv.proto.fsmeta.v1.GetAttrRequest;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.UsersSection;
 import io.nokv.server.config.UsersSection.Quota;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -47,11 +46,11 @@ import org.junit.jupiter.api.io.TempDir;
 class UserQuotasServerTest {
     private static final int CLIENTS = 8;
 
-    private static StandaloneServer server;
+    private static LocalServer server;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws SQLException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0)
+        server = LocalServer.start(directory.resolve("data"), LocalServer.config()
                 .withUsers(new UsersSection(2, null, 1, null, Map.of("hasty", new Quota(0, 1, null, null), "brief",
                         new Quota(null, null, null, 1)))));
         try (Connection first = connect("root")) {

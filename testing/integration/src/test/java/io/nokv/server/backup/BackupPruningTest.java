@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.config.ClusterSection;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -74,7 +74,7 @@ class BackupPruningTest {
         assertEquals(1, keepOne("--data", grown).lines().filter(line -> line.contains("holds no blobs")).count());
         String ofServer = names().getFirst();
         try (HeldPorts ports = new HeldPorts(1);
-                ClusterNode node = ClusterNode.start(Path.of(grown), NokvConfig.defaults().withPorts(null, 0, 0, 0)
+                ClusterNode node = ClusterNode.start(Path.of(grown), LocalServer.config()
                         .withCluster(new ClusterSection(null, null, "127.0.0.1:" + ports.get(0), null)))) {
             assertEquals("", keepOne("--addr", node.grpcAddress()));
             assertEquals("", keepOne("--addr", node.grpcAddress()));

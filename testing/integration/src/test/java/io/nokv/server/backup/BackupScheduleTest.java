@@ -22,8 +22,8 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.standalone.PostgresDeployment;
-import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.supervisor.ServerSupervisor;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -57,10 +57,10 @@ public final class BackupScheduleTest {
         }
     }
 
-    private StandaloneServer start(String interval) {
+    private LocalServer start(String interval) {
         NokvConfig config = new ConfigLayers().environment(Map.of("NOKV_BACKUP_DESTINATION", backups().toString(),
                 "NOKV_BACKUP_INTERVAL_MILLIS", interval, "NOKV_BACKUP_KEEP", "1")).config();
-        return StandaloneServer.start(directory.resolve("data"), config.withPorts(null, 0, 0, 0));
+        return LocalServer.start(directory.resolve("data"), config.withPorts(null, 0, 0, 0));
     }
 
     private Path backups() {
@@ -76,7 +76,7 @@ public final class BackupScheduleTest {
     @Test
     void itOutlastsFailuresAndRestarts() throws IOException {
         Files.writeString(backups(), "not a directory");
-        try (StandaloneServer server = start("1s")) {
+        try (LocalServer server = start("1s")) {
             Await.until("a failure", () -> metric(server.httpAddress(), "nokv_backup_failures_total") > 0);
             assertEquals(Double.POSITIVE_INFINITY, metric(server.httpAddress(), AGE));
             Files.delete(backups());
@@ -86,7 +86,7 @@ public final class BackupScheduleTest {
         }
         List<String> before = names();
         Path away = Files.move(backups(), directory.resolve("away"));
-        try (StandaloneServer server = start("1h")) {
+        try (LocalServer server = start("1h")) {
             Await.until("the age of the last backup", () -> Double.isFinite(metric(server.httpAddress(), AGE)));
             assertEquals(3_600, metric(server.httpAddress(), "nokv_backup_interval_seconds"));
             assertTrue(Files.notExists(backups()), "no backup is due");

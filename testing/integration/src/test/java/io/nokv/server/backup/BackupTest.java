@@ -20,10 +20,9 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,8 +83,7 @@ class BackupTest {
 
     @Test
     void aBackupDuringAStormIsTheNamespaceAtItsVersion() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             Namespace namespace = server.database().namespace();
             AtomicBoolean stop = new AtomicBoolean();
             List<Thread> writers = new ArrayList<>();
@@ -193,8 +191,7 @@ class BackupTest {
         String backups = directory.resolve("backups").toString();
         CapturedRun refused = nokv("restore", backups, "--path", "/sets/a", "--data", data).expect(1);
         assertTrue(refused.err().contains("/sets/a already exists"), refused.err());
-        try (StandaloneServer server = StandaloneServer.start(Path.of(data),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(Path.of(data))) {
             nokv("restore", backups, "--path", "/sets/a", "--to", "/sets/b", "--addr", server.grpcAddress()).expect(0);
             nokv("restore", backups, "--mount", "default", "--to-mount", "old", "--addr", server.grpcAddress())
                     .expect(0);
@@ -354,8 +351,7 @@ class BackupTest {
         CapturedRun.withInput("secret-of-root\n", "user", "create", "root", "--superuser", "--data", data).expect(0);
         CapturedRun.withInput("secret-of-ada\n", "user", "create", "ada", "--data", data).expect(0);
         nokv("user", "grant", "ada", "--data", data).expect(0);
-        try (StandaloneServer server = StandaloneServer.start(Path.of(data),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(Path.of(data))) {
             for (String user : List.of("ada", "root")) {
                 Path password = Files.writeString(directory.resolve(user), "secret-of-" + user + "\n");
                 CapturedRun run = nokv("backup", directory.resolve("backups").toString(), "--addr",

@@ -20,7 +20,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.s3.S3Connection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,18 +79,18 @@ final class BucketBackupTest {
     @Test
     void twoDatabasesShareAPrefix() {
         String location = "s3://acme/two databases+/";
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
-        try (StandaloneServer one = StandaloneServer.start(directory.resolve("one"), config);
-                StandaloneServer two = StandaloneServer.start(directory.resolve("two"), config)) {
-            List<StandaloneServer> servers = List.of(one, two);
+        NokvConfig config = LocalServer.config();
+        try (LocalServer one = LocalServer.start(directory.resolve("one"), config);
+                LocalServer two = LocalServer.start(directory.resolve("two"), config)) {
+            List<LocalServer> servers = List.of(one, two);
             for (int round = 0; round < 4; round++) {
-                StandaloneServer server = servers.get(round % 2);
+                LocalServer server = servers.get(round % 2);
                 make(server.database().namespace(), "f" + round);
                 nokv("backup", location, "--addr", server.grpcAddress(), "--keep", "1").expect(0);
             }
             assertEquals(2, nokv("backup", location, "--verify").expect(0).out().lines()
                     .filter(line -> line.contains("none")).count());
-            for (StandaloneServer server : servers) {
+            for (LocalServer server : servers) {
                 List<BackupHold> holds = server.database().namespace().contents().holds();
                 assertEquals(1, holds.size());
                 assertEquals(WholeNamespace.at(server.database().namespace(), 0),

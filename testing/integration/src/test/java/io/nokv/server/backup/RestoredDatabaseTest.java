@@ -33,7 +33,7 @@ import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -193,8 +193,7 @@ class RestoredDatabaseTest {
                 .contains("confirm-blobs"));
         String remedy = "nokv mount confirm-blobs default";
         assertTrue(CapturedRun.of("doctor", "--data", path("drill")).out().contains(remedy));
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("drill"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("drill"))) {
             Contents contents = server.database().namespace().contents();
             Supplier<String> doctor = () -> CapturedRun
                     .of("doctor", "--data", path("drill"), "--http", server.httpAddress()).out();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +37,7 @@ class UserCommandTest {
 
         String rootFile = file("root", "root's\n");
         String adaFile = file("ada", "ada's");
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             String url = "jdbc:nokv://" + server.jdbcAddress() + "/default?user=";
             String root = url + "root&passwordFile=" + rootFile;
             assertEquals("\"ada\"", CapturedRun.of("sql", url + "ada&passwordFile=" + adaFile, "--format", "csv", "-e",
@@ -81,10 +80,10 @@ class UserCommandTest {
 
     @Test
     void theFirstAdministratorComesFromAFile() throws IOException {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0)
+        NokvConfig config = LocalServer.config()
                 .withAdminPasswordFile(file("admin", "secret\n"));
         for (int start = 0; start < 2; start++) {
-            try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config)) {
+            try (LocalServer server = LocalServer.start(directory.resolve("data"), config)) {
                 CapturedRun.of("mount", "list", "--addr", server.grpcAddress()).expect(1);
                 CapturedRun.of("mount", "list", "--addr", server.grpcAddress(), "--user", "admin", "--password-file",
                         directory.resolve("admin").toString()).expect(0);

@@ -3,8 +3,7 @@ package io.nokv.server.cli;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,8 +22,7 @@ class WrongPortTest {
 
     @Test
     void theMessageNamesThePortThatWasMeant() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             List<String> addresses = List.of(server.jdbcAddress(), server.grpcAddress(), server.httpAddress());
             for (int right = 0; right < addresses.size(); right++) {
                 for (String at : addresses) {

@@ -1,10 +1,8 @@
 package io.nokv.server.clients;
 
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -14,7 +12,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,35 +27,19 @@ final class ClientServer implements BeforeEachCallback {
     static final String ENDLESS = "SELECT count(*) FROM generate_series(1, 1000000000000000)";
     static final String WRITTEN = "SELECT name FROM entries WHERE parent = INODE_OF('/out') ORDER BY name";
 
-    private StandaloneServer server;
-
-    /** The resources that JUnit closes after the last test. */
-    private record Running(Path directory, StandaloneServer server) implements AutoCloseable {
-        @Override
-        public void close() throws IOException {
-            server.close();
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
-    }
+    private LocalServer server;
 
     @Override
     public void beforeEach(ExtensionContext context) throws SQLException {
-        server = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(Running.class, _ -> start(), Running.class).server();
+        server = LocalServer.shared(context, ClientServer.class, this::setUp);
         try (Connection ada = connect("ada")) {
             execute(ada, "DELETE FROM entries WHERE parent = INODE_OF('/out')");
         }
     }
 
-    private Running start() {
+    private void setUp(LocalServer started) {
+        server = started;
         try {
-            Path directory = Files.createTempDirectory("nokv-clients");
-            server = StandaloneServer.start(directory,
-                    NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
             try (Connection first = connect("root")) {
                 execute(first, "CREATE USER root SUPERUSER PASSWORD 'secret'");
             }
@@ -74,9 +55,6 @@ final class ClientServer implements BeforeEachCallback {
                                 (INODE_OF('/data'), 'b', 20, 384, '2026-02-02 12:30:00+00'),
                                 (INODE_OF('/data'), 'c', 300, 420, '2026-03-03 23:59:59.5+00')""");
             }
-            return new Running(directory, server);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         } catch (SQLException e) {
             throw new AssertionError(e);
         }

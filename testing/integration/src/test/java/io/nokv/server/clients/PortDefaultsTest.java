@@ -10,7 +10,7 @@ import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.PostgresSection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.type.Dialect;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -37,7 +37,7 @@ class PortDefaultsTest {
     void thePackagedConfigurationSelectsPostgresqlOnItsPortAndReadCommittedOnBoth() throws SQLException {
         NokvConfig config = ConfigFile.find(PACKAGED, directory)
                 .withPorts(null, 0, 0, 0).withPostgresPort(0);
-        try (StandaloneServer server = StandaloneServer.start(directory, config);
+        try (LocalServer server = LocalServer.start(directory, config);
                 Connection jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Connection postgres = DriverManager.getConnection("jdbc:postgresql://" + server.postgresAddress()
                         + "/default?user=me&connectTimeout=0&sslResponseTimeout=600000")) {

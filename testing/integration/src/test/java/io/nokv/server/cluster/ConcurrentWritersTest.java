@@ -8,9 +8,9 @@ import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.PostgresDeployment;
-import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.server.supervisor.Servers;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -59,8 +59,7 @@ final class ConcurrentWritersTest {
 
     @Test
     void onASingleServer() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory)) {
             add(server.jdbcAddress(), server.postgresAddress());
             check();
         }

@@ -18,8 +18,8 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.supervisor.ServerSupervisor;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -83,7 +83,7 @@ class FullServerTest {
     void itStartsOnAFullDiskServesReadsAndAcceptsWritesWhenThereIsSpace() throws Exception {
         Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=32m,mode=0700", "tmpfs", disk.toString()),
                 "a small tmpfs cannot be mounted here (needs root)");
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+        NokvConfig config = LocalServer.config();
         try {
             try (Database database = Database.open(disk.resolve("data"), DatabaseOptions.defaults())) {
                 database.namespace().transact(links("before"), null);
@@ -113,16 +113,16 @@ class FullServerTest {
     void itUsesItsReserveOnADiskThatAnotherProcessHasFilled() throws Exception {
         Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m,mode=0700", "tmpfs", disk.toString()),
                 "a small tmpfs cannot be mounted here (needs root)");
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+        NokvConfig config = LocalServer.config();
         Path ballast = disk.resolve("ballast");
         try {
-            try (StandaloneServer server = StandaloneServer.start(disk.resolve("data"), config)) {
+            try (LocalServer server = LocalServer.start(disk.resolve("data"), config)) {
                 server.database().namespace().transact(links("before"), null);
                 fill(ballast);
                 requireOnlyDeletions(server, "before0");
             }
             fill(disk.resolve("more"));
-            try (StandaloneServer server = StandaloneServer.start(disk.resolve("data"), config);
+            try (LocalServer server = LocalServer.start(disk.resolve("data"), config);
                     NamespaceClient client = NamespaceClient.connect(server.grpcAddress(), 1)) {
                 requireOnlyDeletions(server, "before1");
                 assertEquals(98, count(client));
@@ -141,7 +141,7 @@ class FullServerTest {
     void itGoesOnWhenThereIsSpace() throws Exception {
         Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m,mode=0700", "tmpfs", disk.toString()),
                 "a small tmpfs cannot be mounted here (needs root)");
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+        NokvConfig config = LocalServer.config();
         try (ServerSupervisor server = DirectoryDeployment.start(disk.resolve("data"), config);
                 NamespaceClient client = NamespaceClient.connect(server.addresses().grpc(), 1)) {
             client.transact(links("before"), null);
@@ -164,7 +164,7 @@ class FullServerTest {
         }
     }
 
-    private static void requireOnlyDeletions(StandaloneServer server, String name) {
+    private static void requireOnlyDeletions(LocalServer server, String name) {
         Await.until("the server to report its disk",
                 () -> readiness(server.httpAddress()).matches("(?s)503 .*the disk is full.*"));
         Namespace namespace = server.database().namespace();

@@ -19,6 +19,7 @@ import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.supervisor.ServerSupervisor;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ class GrowTest {
     @Test
     void aRunningServerTakesOthersIn() {
         Path data = directory.resolve("alone");
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+        NokvConfig config = LocalServer.config();
         try (HeldPorts ports = new HeldPorts(2);
                 ServerSupervisor server = DirectoryDeployment.start(data, config);
                 NamespaceClient client = connect(server.addresses().grpc())) {
@@ -88,7 +89,7 @@ class GrowTest {
     }
 
     private static void assertRefused(String why, Path data, ClusterSection as) {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withCluster(as);
+        NokvConfig config = LocalServer.config().withCluster(as);
         NokvException refusal = assertThrows(NokvException.class, () -> ClusterNode.start(data, config).close());
         assertEquals(FailureCode.INVALID_ARGUMENT, refusal.code(), refusal::toString);
         assertTrue(refusal.getMessage().contains(data.toString()) && refusal.getMessage().contains(why),
@@ -108,7 +109,7 @@ class GrowTest {
                     new ClusterSection(null, null, first, List.of(second)));
 
             Path node = directory.resolve("node");
-            NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
+            NokvConfig config = LocalServer.config();
             ClusterNode.start(node, config.withCluster(new ClusterSection(1, Map.of(1, first)))).close();
             assertRefused("belongs to node 1", node, new ClusterSection(2, Map.of(1, first, 2, second)));
             // It knows by itself what it is.

@@ -15,8 +15,8 @@ import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.isolation.Schedules;
 import io.nokv.server.standalone.PostgresDeployment;
-import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.server.supervisor.ServerSupervisor;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.engine.NokvSqlEngine;
 import io.nokv.testing.TestSeed;
@@ -51,8 +51,7 @@ final class IsolationSchedulesTest {
 
     @Test
     void onASingleServer() {
-        try (StandaloneServer server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory)) {
             check("single server", List.of(server.database().sql()), "default", Tier.size(80, 500));
         }
     }

@@ -8,6 +8,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.net.InetAddress;
@@ -48,7 +49,7 @@ class MigrateTest {
             step(ExitCode.OK, "migrate", "init", first, "--data", at);
             assertTrue(step(ExitCode.UNAVAILABLE, "migrate", "status", "--data", at).contains("stopped"));
 
-            NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
+            NokvConfig config = LocalServer.config();
             try (ClusterNode one = ClusterNode.start(data, config)) {
                 one.awaitLeadership();
                 assertTrue(step(ExitCode.OK, "migrate", "status", "--data", at).contains("growing"));

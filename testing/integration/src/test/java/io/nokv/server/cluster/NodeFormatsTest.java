@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ClusterSection;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ class NodeFormatsTest {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);
         try (HeldPorts ports = new HeldPorts(1);
-                ClusterNode node = ClusterNode.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0)
+                ClusterNode node = ClusterNode.start(data, LocalServer.config()
                         .withCluster(new ClusterSection(1, Map.of(1, "127.0.0.1:" + ports.get(0)))))) {
             String url = "jdbc:nokv://" + node.jdbcAddress();
             DataDirectoryRecipe.checkNamespace(url);

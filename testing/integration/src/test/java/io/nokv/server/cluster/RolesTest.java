@@ -20,6 +20,7 @@ import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleRequests;
 import io.nokv.server.embedded.Gateway;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -130,7 +131,7 @@ class RolesTest {
 
     @Test
     void aServerThatWorksAloneHasEveryRole() {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
+        NokvConfig config = LocalServer.config();
         for (String role : new String[]{ClusterSection.GATEWAY, ClusterSection.STORE}) {
             NokvConfig narrowed = config.withCluster(config.cluster().as(role));
             NokvException refusal = assertThrows(NokvException.class,

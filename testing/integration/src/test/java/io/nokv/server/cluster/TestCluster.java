@@ -20,6 +20,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.ServerConfigs;
@@ -68,7 +69,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts three nodes whose links can be {@linkplain #cut cut}. */
     static TestCluster withLinks(Path directory) {
-        return new TestCluster(directory, NODES, config -> config.withPostgresPort(0), true).startAll();
+        return new TestCluster(directory, NODES, config -> config, true).startAll();
     }
 
     /** Configures nodes that all name each other, and starts none. */
@@ -98,7 +99,7 @@ public final class TestCluster implements AutoCloseable {
             int first = 3 * (number - 1);
             members.put(number, "127.0.0.1:" + ports.get(first));
             configs.put(number, settings.apply(
-                    NokvConfig.defaults().withPorts(null, ports.get(first + 1), ports.get(first + 2), 0)));
+                    LocalServer.config().withPorts(null, ports.get(first + 1), ports.get(first + 2), 0)));
             for (int from = 1; hasLinks && from <= count; from++) {
                 if (from != number) {
                     links.put(List.of(from, number), new TestLink(ports.get(first)));
@@ -127,12 +128,12 @@ public final class TestCluster implements AutoCloseable {
         this.ports = new HeldPorts(3 * (NODES + MOST_JOINED));
         members.put(1, "127.0.0.1:" + ports.get(0));
         founders.putAll(members);
-        configs.put(1, NokvConfig.defaults().withPorts(null, ports.get(1), ports.get(2), 0));
+        configs.put(1, LocalServer.config().withPorts(null, ports.get(1), ports.get(2), 0));
         nodes.put(1, ClusterNode.start(database,
                 configs.get(1).withCluster(new ClusterSection(null, null, members.get(1), null))));
     }
 
-    void start(int number) {
+    public void start(int number) {
         start(number, data(number));
     }
 
@@ -189,7 +190,7 @@ public final class TestCluster implements AutoCloseable {
     private int join(UnaryOperator<ClusterSection> settings) {
         int first = 3 * (founders.size() + joined++);
         String address = "127.0.0.1:" + ports.get(first);
-        NokvConfig config = NokvConfig.defaults().withPorts(null, ports.get(first + 1), ports.get(first + 2), 0)
+        NokvConfig config = LocalServer.config().withPorts(null, ports.get(first + 1), ports.get(first + 2), 0)
                 .withTls(configs.get(1).tls())
                 .withCluster(settings
                         .apply(new ClusterSection(null, null, address, List.copyOf(members.values()))));
@@ -272,7 +273,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns where JDBC clients found it. */
-    String stop(int number) {
+    public String stop(int number) {
         ClusterNode node = nodes.remove(number);
         node.close();
         return node.jdbcAddress();

@@ -15,6 +15,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.net.InetAddress;
@@ -98,7 +99,7 @@ class UpgradeTest {
                     }
                 }).build().start();
         try (HeldPorts ports = new HeldPorts(2)) {
-            NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withCluster(new ClusterSection(1,
+            NokvConfig config = LocalServer.config().withCluster(new ClusterSection(1,
                     Map.of(1, "127.0.0.1:" + ports.get(0), 2, "127.0.0.1:" + older.getPort(), 3,
                             "127.0.0.1:" + ports.get(1))));
             String message = assertThrows(NokvException.class, () -> ClusterNode.start(directory.resolve("n1"), config))

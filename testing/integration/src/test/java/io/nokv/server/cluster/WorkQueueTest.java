@@ -1,8 +1,7 @@
 package io.nokv.server.cluster;
 
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.queue.QueueWorkers;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,8 +33,7 @@ final class WorkQueueTest {
 
     @Test
     void eachItemIsClaimedOnceWhileWorkersDie() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory)) {
             new QueueWorkers(QueueWorkers.urls(server.jdbcAddress(), server.postgresAddress()), Tier.size(600, 30_000))
                     .run(Tier.size(16, 64), List.of(), () -> {});
         }

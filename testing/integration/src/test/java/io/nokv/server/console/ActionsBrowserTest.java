@@ -13,7 +13,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.server.config.BackupSection;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.net.URLEncoder;
@@ -41,7 +41,7 @@ class ActionsBrowserTest {
 
     @TempDir
     private static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static LocalNamespace namespace;
     private static ConsoleRequests root;
     private static Browser browser;
@@ -54,7 +54,7 @@ class ActionsBrowserTest {
     @BeforeAll
     static void start() {
         browser = BROWSER.get();
-        server = StandaloneServer.start(directory.resolve("data"), config(null, null));
+        server = LocalServer.start(directory.resolve("data"), config(null, null));
         namespace = server.database().namespace();
         new ConsoleRequests(server.httpAddress(), null).write("CREATE USER root SUPERUSER PASSWORD 'p'");
         root = new ConsoleRequests(server.httpAddress(), "root:p");
@@ -312,7 +312,7 @@ class ActionsBrowserTest {
         browser.await("main", "no backup schedule");
 
         Path blocker = Files.createFile(other.resolve("blocker"));
-        try (StandaloneServer scheduled = StandaloneServer.start(other.resolve("data"),
+        try (LocalServer scheduled = LocalServer.start(other.resolve("data"),
                 config(null, blocker.resolve("backups")))) {
             ConsoleRequests requests = new ConsoleRequests(scheduled.httpAddress(), null);
             String page = "http://" + scheduled.httpAddress() + "/console/#backups";
@@ -333,7 +333,7 @@ class ActionsBrowserTest {
 
     @Test
     void aConsoleWithoutDataPagesOffersNoAction(@TempDir Path other) throws Exception {
-        try (StandaloneServer off = StandaloneServer.start(other, config("off", null))) {
+        try (LocalServer off = LocalServer.start(other, config("off", null))) {
             off.database().namespace().snapshotSubtree("default", LocalNamespace.ROOT_INODE, "kept");
             browser.load("http://" + off.httpAddress() + "/console/#history");
             browser.await("td", "kept");

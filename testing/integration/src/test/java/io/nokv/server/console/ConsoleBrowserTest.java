@@ -13,8 +13,7 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.cluster.TestCluster;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,14 +39,14 @@ class ConsoleBrowserTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer server;
+    private LocalServer server;
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();
     private final Browser browser = BROWSER.get();
 
     @BeforeEach
     void start() throws Exception {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
     }
 
     @AfterEach

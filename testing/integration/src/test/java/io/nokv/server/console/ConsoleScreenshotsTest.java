@@ -12,8 +12,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.SourceChange;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -103,8 +102,7 @@ class ConsoleScreenshotsTest {
     void screenshots() throws Exception {
         Browser browser = BROWSER.get();
         Files.createDirectories(ALL);
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             createExampleData(new ConsoleRequests(server.httpAddress(), null), server.database().namespace());
             String console = "http://" + server.httpAddress() + "/console/#";
             browser.look(1200, 790, "light");

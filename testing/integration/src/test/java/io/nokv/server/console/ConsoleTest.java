@@ -12,7 +12,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.server.tls.ClientTls;
 import io.nokv.testing.Tier;
@@ -55,12 +55,12 @@ class ConsoleTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer server;
+    private LocalServer server;
     private final HttpClient client = HttpClient.newHttpClient();
 
     @BeforeEach
     void start() throws SQLException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         for (String path : List.of("/a", "/a/deep", "/a/deep/er", "/b", "/c\\x01\\xff")) {
             int slash = path.lastIndexOf('/');
             sql("", "INSERT INTO entries (parent, name, type) VALUES (INODE_OF('"
@@ -256,7 +256,7 @@ class ConsoleTest {
     }
 
     /** The status for a client that shows this certificate, or none. */
-    private static int statusWith(StandaloneServer encrypted, String certificate) throws Exception {
+    private static int statusWith(LocalServer encrypted, String certificate) throws Exception {
         TlsSection shown = certificate == null
                 ? new TlsSection(null, null, null, null)
                 : Certificates.withAuthority(certificate, false);
@@ -271,8 +271,8 @@ class ConsoleTest {
 
     @Test
     void certificatesOpenAsPasswordsDo() throws Exception {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
-        try (StandaloneServer wants = StandaloneServer.start(directory.resolve("tls"),
+        NokvConfig config = LocalServer.config();
+        try (LocalServer wants = LocalServer.start(directory.resolve("tls"),
                 config.withTls(Certificates.withAuthority("server", true)))) {
             assertEquals(403, statusWith(wants, null));
             assertEquals(403, statusWith(wants, "stranger"));

@@ -13,8 +13,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -41,7 +40,7 @@ class DataPagesBrowserTest {
 
     @TempDir
     private static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static LocalNamespace namespace;
     private static ConsoleRequests requests;
     private static Browser browser;
@@ -49,8 +48,7 @@ class DataPagesBrowserTest {
     @BeforeAll
     static void start() {
         browser = BROWSER.get();
-        server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+        server = LocalServer.start(directory.resolve("data"));
         namespace = server.database().namespace();
         namespace.registerMount("other");
         requests = new ConsoleRequests(server.httpAddress(), null);

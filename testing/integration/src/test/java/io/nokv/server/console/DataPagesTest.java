@@ -17,7 +17,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleRequests.Response;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class DataPagesTest {
 
     @TempDir
     private static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static LocalNamespace namespace;
     private static ConsoleRequests root;
     /** May read /shared. */
@@ -45,7 +45,7 @@ class DataPagesTest {
 
     @BeforeAll
     static void start() {
-        server = StandaloneServer.start(directory.resolve("data"), config(null));
+        server = LocalServer.start(directory.resolve("data"), config(null));
         namespace = server.database().namespace();
         new ConsoleRequests(server.httpAddress(), null).write("""
                 INSERT INTO files (path) VALUES ('/shared/a'), ('/shared/old/a'), ('/secret/a'), ('/secret/old/a');
@@ -291,7 +291,7 @@ class DataPagesTest {
     @Test
     void theConfigurationDisablesOrOpensTheDataPages() {
         assertThrows(ConfigException.class, () -> config("yes"));
-        try (StandaloneServer off = StandaloneServer.start(directory.resolve("other"), config("off"))) {
+        try (LocalServer off = LocalServer.start(directory.resolve("other"), config("off"))) {
             ConsoleRequests local = new ConsoleRequests(off.httpAddress(), null);
             assertEquals(403, local.get("browse").status());
             assertEquals(403, local.post("sql", "SELECT 1").status());
@@ -299,7 +299,7 @@ class DataPagesTest {
             assertEquals(200, local.get("overview").status());
         }
         CompletableFuture<Response> running;
-        try (StandaloneServer all = StandaloneServer.start(directory.resolve("other"), config("all"))) {
+        try (LocalServer all = LocalServer.start(directory.resolve("other"), config("all"))) {
             ConsoleRequests anybody = new ConsoleRequests(all.httpAddress(), null);
             String get = "GET /console/api/browse HTTP/1.1";
             assertEquals(200, anybody.send(get, "", "Host: nokv", "X-Forwarded-For: 192.0.2.1").status());

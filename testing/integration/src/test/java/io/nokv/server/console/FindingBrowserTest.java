@@ -11,8 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.net.URLEncoder;
 import java.nio.file.Path;
@@ -36,15 +35,14 @@ class FindingBrowserTest {
 
     @TempDir
     private static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static ConsoleRequests requests;
     private static Browser browser;
 
     @BeforeAll
     static void start() {
         browser = BROWSER.get();
-        server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+        server = LocalServer.start(directory);
         requests = new ConsoleRequests(server.httpAddress(), null);
     }
 

@@ -20,7 +20,7 @@ import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cluster.SteppedClock;
 import io.nokv.server.config.ConfigFile;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class RetentionFileTest {
 
     private void runServer(String json) throws IOException {
         Path file = Files.writeString(directory.resolve("nokv.json"), json);
-        StandaloneServer.start(data(), ConfigFile.find(file, directory).withPorts(null, 0, 0, 0)).close();
+        LocalServer.start(data(), ConfigFile.find(file, directory).withPorts(null, 0, 0, 0)).close();
     }
 
     private DatabaseOptions applied(DatabaseOptions options) {

@@ -20,9 +20,8 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.cluster.TestCluster;
 import io.nokv.server.config.ClusterSection;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.peer.PeerOptions;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -100,7 +99,7 @@ class StoredRightsTest {
     @CsvSource({"acl-2-node, acl-2", "nokv-2-node, nokv-2-node"})
     void aNode(String fixture, String recorded) throws IOException {
         try (HeldPorts ports = new HeldPorts(1);
-                ClusterNode node = ClusterNode.start(unpack(fixture), NokvConfig.defaults().withPorts(null, 0, 0, 0)
+                ClusterNode node = ClusterNode.start(unpack(fixture), LocalServer.config()
                         .withCluster(new ClusterSection(1, Map.of(1, "127.0.0.1:" + ports.get(0)))));
                 NamespaceClient client = NamespaceClient.connect(node.grpcAddress(), 8090)) {
             assertRights(StoredRights.recorded(recorded), StoredRights.of(client, Map.of()));
@@ -148,8 +147,7 @@ class StoredRightsTest {
     @Test
     void clonesRestoresAndSqlUseTheRightsOfAnOldSnapshot() throws Exception {
         List<String> expected = below("default:/t/", StoredRights.recorded("acl-2"));
-        try (StandaloneServer server = StandaloneServer.start(unpack("acl-2"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(unpack("acl-2"))) {
             Namespace namespace = server.database().namespace();
             SnapshotInfo old = namespace.snapshots(MOUNT).getFirst();
             namespace.cloneSubtree(MOUNT, old.rootInode(), old.readVersion(), Namespace.ROOT_INODE, FileName.of("copy"),
@@ -209,7 +207,7 @@ class StoredRightsTest {
         Path data = unpack("acl-3");
         String stopped = doctor("--data", data.toString());
         assertEquals("nokv 3\n", Files.readString(data.resolve("nokv.format")));
-        try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(data)) {
             assertRights(expected, rights(server.database()));
             assertEquals(stopped, doctor("--http", server.httpAddress()));
             assertEquals(25, stopped.lines().count(), stopped);

@@ -9,7 +9,7 @@ import io.nokv.server.cli.CommandModel;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.Bounds;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -188,8 +188,8 @@ class CommandsReferenceTest {
 
     @Test
     void aRunningServerHasTheEndpointsAndGroupsThatAreListed(@TempDir Path directory) throws Exception {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config);
+        NokvConfig config = LocalServer.config();
+        try (LocalServer server = LocalServer.start(directory.resolve("data"), config);
                 HttpClient client = HttpClient.newHttpClient()) {
             List<String> answered = new ArrayList<>();
             for (String path : page.map(0, 1, "path", "response").keySet()) {
@@ -209,7 +209,7 @@ class CommandsReferenceTest {
         }
     }
 
-    private static HttpResponse<String> get(HttpClient client, StandaloneServer server, String path)
+    private static HttpResponse<String> get(HttpClient client, LocalServer server, String path)
             throws IOException, InterruptedException {
         URI uri = URI.create("http://" + server.httpAddress() + path);
         return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());

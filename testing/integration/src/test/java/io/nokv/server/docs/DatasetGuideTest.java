@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
@@ -53,12 +52,11 @@ final class DatasetGuideTest {
 
     @TempDir
     private Path directory;
-    private StandaloneServer server;
+    private LocalServer server;
 
     @BeforeEach
     void start() {
-        server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+        server = LocalServer.start(directory.resolve("data"));
     }
 
     @AfterEach

@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -30,8 +29,7 @@ final class FollowGuideTest {
 
     @Test
     void theGuideRunsAsWritten() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
                 Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Statement statement = connection.createStatement()) {
             String output = "";

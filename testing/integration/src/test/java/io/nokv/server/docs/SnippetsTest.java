@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.server.Programs;
 import io.nokv.server.Programs.Ended;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -46,8 +46,8 @@ class SnippetsTest {
 
     /** Runs {@code program}, whose server is one of its own. */
     private String against(String program, String interpreter, String file) throws Exception {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config)) {
+        NokvConfig config = LocalServer.config();
+        try (LocalServer server = LocalServer.start(directory.resolve("data"), config)) {
             assertTrue(program.contains("localhost:8090"));
             Path written = Files.writeString(directory.resolve(file),
                     program.replace("localhost:8090", server.grpcAddress()).replace("'proto'", "'" + PROTO + "'"));

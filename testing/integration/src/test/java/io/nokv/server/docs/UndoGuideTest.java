@@ -3,8 +3,7 @@ package io.nokv.server.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.Programs;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ class UndoGuideTest {
     @TempDir
     private Path directory;
 
-    private String psql(StandaloneServer server, String user, String script) throws Exception {
+    private String psql(LocalServer server, String user, String script) throws Exception {
         var ended = Programs.run(Map.of("PGPASSWORD", "p"), "psql", "-XAtqw", "-v", "ON_ERROR_STOP=1", "-f",
                 Files.writeString(directory.resolve("script.sql"), script).toString(),
                 "postgresql://" + user + "@" + server.postgresAddress() + "/default");
@@ -42,8 +41,7 @@ class UndoGuideTest {
     @Test
     void theGuideRevertsOneUsersChanges() throws Exception {
         Programs.require("psql", "psql", "--version");
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             psql(server, "root", "CREATE USER root SUPERUSER PASSWORD 'p';");
             String before = psql(server, "root",
                     blocks.getFirst().text()

@@ -9,7 +9,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.doctor.Finding.Severity;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -145,7 +145,7 @@ class DoctorTest {
         assertTrue(before.containsKey("sync") && before.containsKey("memory") && before.containsKey("clock"),
                 before.toString());
         Path file = Files.writeString(directory.resolve("server.json"), config.formatted(0));
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
+        try (LocalServer server = LocalServer.start(directory.resolve("data"),
                 ConfigFile.find(file, directory))) {
             Map<String, String> found = examine(config.formatted(server.httpAddress().split(":")[1]), -1);
             assertEquals("ok: running and ready at http://" + server.httpAddress(), found.get("server"),

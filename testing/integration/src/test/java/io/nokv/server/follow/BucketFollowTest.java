@@ -10,9 +10,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.follow.TreeChurn;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.load.TreeText;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Minio;
@@ -53,13 +52,13 @@ class BucketFollowTest {
 
     @TempDir
     private Path directory;
-    private StandaloneServer server;
+    private LocalServer server;
     private Namespace namespace;
     private int imports;
 
     @BeforeEach
     void start() {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         namespace = server.database().namespace();
     }
 

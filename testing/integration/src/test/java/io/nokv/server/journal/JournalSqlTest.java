@@ -1,9 +1,9 @@
 package io.nokv.server.journal;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
@@ -12,8 +12,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -46,7 +45,7 @@ import org.postgresql.PGConnection;
 /** The tables and functions of the journal over PostgreSQL's protocol. Each test has a mount with a journal. */
 @Tag(Tier.INTEGRATION)
 class JournalSqlTest {
-    private static StandaloneServer server;
+    private static LocalServer server;
 
     private final List<Connection> connections = new ArrayList<>();
     private String mount;
@@ -54,7 +53,7 @@ class JournalSqlTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws SQLException {
-        server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+        server = LocalServer.start(directory);
         try (Connection first = DriverManager.getConnection(url("default"), "root", "p")) {
             run(first, "CREATE USER root SUPERUSER PASSWORD 'p'");
         }

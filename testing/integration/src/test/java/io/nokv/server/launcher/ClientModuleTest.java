@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.server.Programs;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
@@ -37,8 +36,7 @@ class ClientModuleTest {
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none",
                 "-cp", classPath, "-d", directory.toString(),
                 SourceTree.resolve("testing/integration/src/test/resources/client/Java17Program.java").toString()));
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             String port = server.grpcAddress().substring(server.grpcAddress().lastIndexOf(':') + 1);
             Programs.Ended run = Programs.run(Map.of(), java.toString(), "-XX:TieredStopAtLevel=1", "-cp", classPath,
                     "client.Java17Program", port);

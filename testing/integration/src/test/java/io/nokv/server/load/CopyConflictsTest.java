@@ -3,8 +3,7 @@ package io.nokv.server.load;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.StringReader;
@@ -23,8 +22,7 @@ import org.postgresql.PGConnection;
 final class CopyConflictsTest {
     @Test
     void filesDoNotFollowADirectoryThatWasMoved(@TempDir Path directory) throws SQLException, IOException {
-        try (StandaloneServer server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+        try (LocalServer server = LocalServer.start(directory)) {
             String url = "jdbc:postgresql://" + server.postgresAddress() + "/default";
             try (Connection copying = DriverManager.getConnection(url);
                     Connection other = DriverManager.getConnection(url);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.server.config.ConfigFile;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.StringReader;
@@ -27,7 +27,7 @@ final class CopySpaceTest {
     @Test
     void aCopyFailsAtTheLimitAndReleasesItsSpace(@TempDir Path directory) throws SQLException, IOException {
         Path config = Files.writeString(directory.resolve("nokv.json"), "{\"jdbc\": {\"tempFileBytes\": 1000000}}");
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
+        try (LocalServer server = LocalServer.start(directory.resolve("data"),
                 ConfigFile.find(config, directory).withPorts(null, 0, 0, 0).withPostgresPort(0));
                 Connection connection = DriverManager
                         .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default")) {

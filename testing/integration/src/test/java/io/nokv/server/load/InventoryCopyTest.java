@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -43,8 +42,7 @@ class InventoryCopyTest {
 
     @Test
     void dataFilesLoadAndTheManifestIsRejectedWithInstructions(@TempDir Path directory) throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
                 Connection connection = DriverManager
                         .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default")) {
             CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();

@@ -15,8 +15,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.load.tree.FileContents;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LoadCommandTest {
     @TempDir
     private static Path directory;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static NamespaceClient client;
     private static S3Server s3;
     private static int mounts;
@@ -54,8 +53,8 @@ class LoadCommandTest {
 
     @BeforeAll
     static void start() throws IOException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
-        client = NamespaceClient.connect(server.grpcAddress(), 8090);
+        server = LocalServer.start(directory.resolve("data"));
+        client = server.connect();
         s3 = new S3Server(directory);
     }
 

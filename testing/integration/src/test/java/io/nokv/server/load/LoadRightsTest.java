@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -31,14 +30,14 @@ class LoadRightsTest {
     @TempDir
     private Path directory;
 
-    private CapturedRun loadAsAda(StandaloneServer server, String list, String... options) throws IOException {
+    private CapturedRun loadAsAda(LocalServer server, String list, String... options) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         return CapturedRun.withInput(list,
                 Stream.concat(Stream.of("load", "-", "--addr", server.grpcAddress(), "--user",
                         "ada", "--password-file", password.toString()), Stream.of(options)).toArray(String[]::new));
     }
 
-    private CapturedRun importAsBob(StandaloneServer server, String... options) throws IOException {
+    private CapturedRun importAsBob(LocalServer server, String... options) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         Path source = Files.createDirectories(directory.resolve("source"));
         Files.writeString(source.resolve("imported"), "");
@@ -55,8 +54,7 @@ class LoadRightsTest {
 
     @Test
     void aUserWithAGrantAndAUidWritesOnlyBelowTheGrant() throws Exception {
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
                 Connection first = DriverManager
                         .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default");
                 Statement setup = first.createStatement()) {

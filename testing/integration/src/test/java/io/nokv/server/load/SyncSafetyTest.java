@@ -14,8 +14,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.tree.FileContents;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SyncSafetyTest {
     private static final String LIST = "path,size,label\na/x.txt,6,cat\nb.txt,7,dog\n";
 
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static Namespace namespace;
     private static int mounts;
 
@@ -51,7 +50,7 @@ class SyncSafetyTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory.resolve("data"));
         namespace = server.database().namespace();
     }
 

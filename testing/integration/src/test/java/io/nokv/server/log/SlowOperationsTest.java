@@ -20,7 +20,7 @@ import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactStep;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class SlowOperationsTest {
                 { "jdbc": {"port": 0}, "grpc": {"port": 0}, "http": {"port": 0},
                   "log": {"slowMillis": 0} }""");
         NokvConfig config = ConfigFile.find(file, directory);
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config);
+        try (LocalServer server = LocalServer.start(directory.resolve("data"), config);
                 SlowOperations all = SlowOperations.start(1, server.database().namespace());
                 NamespaceClient client = NamespaceClient.connect("127.0.0.1",
                         Integer.parseInt(server.grpcAddress().split(":")[1]));

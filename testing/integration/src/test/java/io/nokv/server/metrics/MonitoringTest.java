@@ -22,7 +22,7 @@ import io.nokv.raft.store.RegionStatus;
 import io.nokv.server.cluster.admin.CoordinatorMetrics;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.sql.api.Topology;
@@ -64,7 +64,7 @@ class MonitoringTest {
                 "{ \"jdbc\": {\"port\": 0}, \"grpc\": {\"port\": 0}, \"http\": {\"port\": 0" + http
                         + "}, \"backup\": {\"destination\": \"" + directory.resolve("backups") + "\"} }");
         NokvConfig config = ConfigFile.find(file, directory);
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data" + http.length()), config);
+        try (LocalServer server = LocalServer.start(directory.resolve("data" + http.length()), config);
                 HttpClient client = HttpClient.newHttpClient();
                 NamespaceClient namespace = NamespaceClient
                         .connect("127.0.0.1", Integer.parseInt(server.grpcAddress().split(":")[1]));

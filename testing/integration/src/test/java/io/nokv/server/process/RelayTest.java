@@ -18,7 +18,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.relay.Relay;
 import io.nokv.server.relay.Sink;
 import io.nokv.server.relay.WebhookSink;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
@@ -61,7 +61,7 @@ class RelayTest {
 
     @TempDir
     private Path directory;
-    private StandaloneServer server;
+    private LocalServer server;
     private NamespaceClient client;
     private int port;
     private final List<String> created = new ArrayList<>();
@@ -75,7 +75,7 @@ class RelayTest {
     }
 
     private void startServer() throws IOException {
-        server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, port, 0));
+        server = LocalServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, port, 0));
         port = Integer.parseInt(server.grpcAddress().replaceAll(".*:", ""));
     }
 

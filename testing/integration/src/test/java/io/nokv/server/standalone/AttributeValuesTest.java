@@ -3,7 +3,7 @@ package io.nokv.server.standalone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.server.config.NokvConfig;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,8 +27,7 @@ final class AttributeValuesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void valuesAreFoundAsTheyWereWritten(boolean overPostgres, @TempDir Path directory) throws SQLException {
-        try (StandaloneServer server = StandaloneServer.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+        try (LocalServer server = LocalServer.start(directory);
                 Connection c = DriverManager.getConnection(overPostgres
                         ? "jdbc:postgresql://" + server.postgresAddress() + "/default"
                         : "jdbc:nokv://" + server.jdbcAddress())) {

@@ -17,9 +17,9 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.RealVfs;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,7 @@ class ColdPointQueriesTest {
                         new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(data)))) {
             engine.flush();
         }
-        try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        try (LocalServer server = LocalServer.start(data);
                 Connection connection = DriverManager.getConnection(
                         "jdbc:postgresql://" + server.postgresAddress() + "/default?user=u&prepareThreshold=1");
                 PreparedStatement byName = connection.prepareStatement(
@@ -79,11 +79,11 @@ class ColdPointQueriesTest {
         }
     }
 
-    private static long statements(StandaloneServer server) throws Exception {
+    private static long statements(LocalServer server) throws Exception {
         return metric(server, "nokv_sql_statement_duration_seconds_count");
     }
 
-    private static long metric(StandaloneServer server, String name) throws Exception {
+    private static long metric(LocalServer server, String name) throws Exception {
         try (var in = URI.create("http://" + server.httpAddress() + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
                     .filter(line -> line.startsWith(name + " "))

@@ -11,7 +11,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.net.URI;
@@ -46,13 +46,13 @@ class LongStatementsTest {
     private final HttpClient http = HttpClient.newHttpClient();
     @TempDir
     Path data;
-    private StandaloneServer server;
+    private LocalServer server;
     private final List<Statement> statements = new ArrayList<>();
     private final List<CompletableFuture<String>> states = new ArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
-        server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(data);
         List<Operation> steps = new ArrayList<>();
         for (int i = 0; i < ENTRIES; i++) {
             steps.add(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("file-" + i),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.error.NokvException;
 import io.nokv.server.config.AvaticaSection;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -18,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 class MissingAddOnTest {
     @Test
     void aConfiguredListenerNeedsTheAddOn(@TempDir Path directory) {
-        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
-        NokvException e = assertThrows(NokvException.class, () -> StandaloneServer.start(directory.resolve("data"),
+        NokvConfig config = LocalServer.config();
+        NokvException e = assertThrows(NokvException.class, () -> LocalServer.start(directory.resolve("data"),
                 config.withAvatica(new AvaticaSection(0, null, null))));
         assertTrue(e.toString().contains("the Avatica add-on is not installed"), e.toString());
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config)) {
+        try (LocalServer server = LocalServer.start(directory.resolve("data"), config)) {
             assertEquals("", server.avaticaAddress());
         }
     }

@@ -8,8 +8,8 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneDatabase;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.net.URI;
@@ -64,7 +64,7 @@ class ServerSupervisorTest {
     void theProbesRespondWhileTheDatabaseIsClosedAndTheClientPortsReturn(@TempDir Path directory) {
         Scripted deployment = new Scripted();
         try (ServerSupervisor server = ServerSupervisor.start(directory,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0), deployment)) {
+                LocalServer.config(), deployment)) {
             ClientAddresses before = server.addresses();
             assertTrue(readiness(server).startsWith("200"));
 

@@ -21,7 +21,7 @@ import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -60,9 +60,9 @@ class TlsServerTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer start(TlsSection tls) {
-        return StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withTls(tls));
+    private LocalServer start(TlsSection tls) {
+        return LocalServer.start(directory.resolve("data"),
+                LocalServer.config().withTls(tls));
     }
 
     /** What a JDBC client with these properties gets: "ok", or why not. */
@@ -97,7 +97,7 @@ class TlsServerTest {
     void aJdbcClientChecksWhatItWasTold() {
         String unknown = "is signed by an unknown certificate authority";
         Map<String, String> good = new TreeMap<>();
-        try (StandaloneServer server = start(Certificates.of("server"))) {
+        try (LocalServer server = start(Certificates.of("server"))) {
             String at = server.jdbcAddress();
             for (String properties : List.of(ROOT, "ssl=true&" + ROOT, "sslmode=require", "sslmode=verify-ca&" + ROOT,
                     "sslmode=verify-full&" + ROOT)) {
@@ -117,7 +117,7 @@ class TlsServerTest {
 
     @Test
     void aCertificateForAnotherHostIsRefusedUnlessOnlyTheAuthorityCounts() {
-        try (StandaloneServer server = start(Certificates.of("elsewhere"))) {
+        try (LocalServer server = start(Certificates.of("elsewhere"))) {
             String refused = jdbc(server.jdbcAddress(), ROOT);
             assertHas("08001", refused);
             assertHas("127.0.0.1", refused);
@@ -139,7 +139,7 @@ class TlsServerTest {
 
     @Test
     void aClientThatWantsTlsIsToldOfAServerWithout() {
-        try (StandaloneServer server = start(new TlsSection(null, null, null, null))) {
+        try (LocalServer server = start(new TlsSection(null, null, null, null))) {
             assertHas("does not use TLS", jdbc(server.jdbcAddress(), ROOT));
             assertEquals("ok", jdbc(server.jdbcAddress(), "ssl=false"));
         }
@@ -151,7 +151,7 @@ class TlsServerTest {
                 .trustManager(Certificates.file("ca.crt").toFile()).build();
         ChannelCredentials with = TlsChannelCredentials.newBuilder().trustManager(Certificates.file("ca.crt").toFile())
                 .keyManager(Certificates.file("client.crt").toFile(), Certificates.file("client.key").toFile()).build();
-        try (StandaloneServer server = start(Certificates.withAuthority("server", true))) {
+        try (LocalServer server = start(Certificates.withAuthority("server", true))) {
             assertEquals("ok", jdbc(server.jdbcAddress(), ROOT + OWN));
             assertHas("08001", jdbc(server.jdbcAddress(), ROOT));
             assertHas("08001", jdbc(server.jdbcAddress(), ROOT + "&sslcert=" + Certificates.file("stranger.crt")
@@ -164,7 +164,7 @@ class TlsServerTest {
 
     @Test
     void aCertificateNamesItsUser() throws Exception {
-        try (StandaloneServer server = start(Certificates.withAuthority("server", false))) {
+        try (LocalServer server = start(Certificates.withAuthority("server", false))) {
             Users users = server.database().namespace().users();
             users.create("root", null, true);
             String refused = jdbc(server.jdbcAddress(), ROOT + OWN);
@@ -187,7 +187,7 @@ class TlsServerTest {
     @Test
     void changedFilesCountForNewConnections() throws Exception {
         TlsSection files = copied("server");
-        try (StandaloneServer server = start(files);
+        try (LocalServer server = start(files);
                 Connection before = DriverManager
                         .getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default?" + ROOT)) {
             assertEquals("CN=server", shownBy(server));
@@ -223,7 +223,7 @@ class TlsServerTest {
                 .http();
         TlsSection files = copied("server");
         long expiry = ServerTls.validUntil(files).getEpochSecond();
-        try (StandaloneServer server = start(files);
+        try (LocalServer server = start(files);
                 HttpClient http = HttpClient.newBuilder().sslContext(trust).build()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + server.httpAddress() + "/metrics"))
                     .build();
@@ -279,8 +279,8 @@ class TlsServerTest {
     void othersConnectWithTlsUnlessToldOtherwise() {
         NokvConfig open = NokvConfig.defaults().withPorts("0.0.0.0", 0, 0, 0);
         assertHas("--insecure", assertThrows(NokvException.class,
-                () -> StandaloneServer.start(directory.resolve("data"), open)).getMessage());
-        assertHas("nokv user create", assertThrows(NokvException.class, () -> StandaloneServer
+                () -> LocalServer.start(directory.resolve("data"), open)).getMessage());
+        assertHas("nokv user create", assertThrows(NokvException.class, () -> LocalServer
                 .start(directory.resolve("data"), open.withTls(Certificates.of("server")))).getMessage());
         Exposure.check(open.withInsecure(true));
         Exposure.check(open.withTls(Certificates.of("server")));
@@ -304,7 +304,7 @@ class TlsServerTest {
         Files.move(next, directory.resolve("now." + kind), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static String shownBy(StandaloneServer server) throws IOException {
+    private static String shownBy(LocalServer server) throws IOException {
         SSLContext context = ClientTls.of(null, Certificates.file("ca.crt"), new TlsSection(null, null, null, null))
                 .http();
         int colon = server.jdbcAddress().lastIndexOf(':');

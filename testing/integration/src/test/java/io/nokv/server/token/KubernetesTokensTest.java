@@ -9,7 +9,7 @@ import io.nokv.server.KubernetesApiServer;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ConfigFile;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -31,7 +31,7 @@ class KubernetesTokensTest {
     @TempDir
     private Path directory;
 
-    private StandaloneServer startServer(KubernetesApiServer kubernetes) throws Exception {
+    private LocalServer startServer(KubernetesApiServer kubernetes) throws Exception {
         Files.copy(kubernetes.authorityFile(), directory.resolve("ca.crt"));
         Files.writeString(directory.resolve("token"), kubernetes.token("nokv", "server", kubernetes.url()));
         String guide = Files.readString(SourceTree.resolve("docs/guides/tokens.md"));
@@ -40,11 +40,11 @@ class KubernetesTokensTest {
                 guide.substring(start, guide.indexOf("```", start))
                         .replace("https://kubernetes.default.svc.cluster.local", kubernetes.url())
                         .replace("/var/run/secrets/kubernetes.io/serviceaccount", directory.toString()));
-        return StandaloneServer.start(directory.resolve("data"), ConfigFile.find(file, directory)
+        return LocalServer.start(directory.resolve("data"), ConfigFile.find(file, directory)
                 .withPorts(null, 0, 0, 0).withPostgresPort(0).withTls(Certificates.of("server")));
     }
 
-    private Connection connect(StandaloneServer server, String file, String token) throws Exception {
+    private Connection connect(LocalServer server, String file, String token) throws Exception {
         return DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default?sslrootcert=" + AUTHORITY
                 + "&tokenFile=" + Files.writeString(directory.resolve(file), token));
     }
@@ -58,7 +58,7 @@ class KubernetesTokensTest {
                     "sa trainer -n ml"}) {
                 kubernetes.kubectl(("create " + command).split(" ", -1));
             }
-            try (StandaloneServer server = startServer(kubernetes);
+            try (LocalServer server = startServer(kubernetes);
                     Connection admin = connect(server, "admin", kubernetes.token("nokv", "admin", "nokv"))) {
                 run(admin, "CREATE ROLE ml");
                 run(admin, "GRANT ALL ON MOUNT \"default\" TO ml");

@@ -11,9 +11,8 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.server.tls.ClientTls;
 import io.nokv.testing.Tier;
@@ -50,7 +49,7 @@ class TokenPortsTest {
     @TempDir
     private static Path directory;
     private static TestIssuer issuer;
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static Path admin;
     /** A token of ada with the role readers, and the same one after its expiry. */
     private static String reader;
@@ -59,8 +58,8 @@ class TokenPortsTest {
     @BeforeAll
     static void start() throws Exception {
         issuer = new TestIssuer();
-        server = StandaloneServer.start(directory.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0).withTls(Certificates.of("server"))
+        server = LocalServer.start(directory.resolve("data"),
+                LocalServer.config().withTls(Certificates.of("server"))
                         .withTokens(issuer.publish(directory.resolve("keys"), true)));
         admin = file(issuer.token("operator", HOUR));
         reader = issuer.token("pod:ada", HOUR, "readers", "unknown");

@@ -8,8 +8,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.ShuffledCluster;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -99,8 +98,8 @@ class EveryScriptTest {
     /** Runs a script in the empty mount of a cluster and at a new server in {@code data}, and returns the results that differ. */
     static String differences(String script, Path data, Namespace together, String jdbcAddress) throws Exception {
         Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
-        try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0));
-                NamespaceClient alone = NamespaceClient.connect(server.grpcAddress(), 1)) {
+        try (LocalServer server = LocalServer.start(data);
+                NamespaceClient alone = server.connect()) {
             alone.registerMount(MOUNT);
             plantTree(alone);
             plantTree(together);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class RestartTest {
 
     private final HeldPorts ports = new HeldPorts(1);
     private final int port = ports.get(0);
-    private StandaloneServer server;
+    private LocalServer server;
     private int replacements;
 
     /** How a program goes on in a transaction that had begun before the restart. */
@@ -47,7 +47,7 @@ class RestartTest {
 
     @BeforeEach
     void start() {
-        server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, port, 0, 0));
+        server = LocalServer.start(directory, NokvConfig.defaults().withPorts(null, port, 0, 0));
     }
 
     @AfterEach
@@ -64,7 +64,7 @@ class RestartTest {
     /** Replaces the server by one with its own data directory, as when a standby takes over the address. */
     private void replace() {
         server.close();
-        server = StandaloneServer.start(others.resolve("server" + replacements++),
+        server = LocalServer.start(others.resolve("server" + replacements++),
                 NokvConfig.defaults().withPorts(null, port, 0, 0));
     }
 

@@ -2,10 +2,9 @@ package io.nokv.server.ways;
 
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.cluster.TestCluster;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.apache.calcite.avatica.AvaticaClientRuntimeException;
@@ -48,8 +47,7 @@ enum Way {
                 yield OpenWay.planted(url(node.jdbcAddress()), node.grpcAddress(), cluster::close);
             }
             case OURS, STOCK_JSON, STOCK_PROTOBUF -> {
-                StandaloneServer server = StandaloneServer.start(directory,
-                        NokvConfig.defaults().withPorts(null, 0, 0, 0));
+                LocalServer server = LocalServer.start(directory);
                 yield OpenWay.planted(url(server.jdbcAddress()), server.database().namespace(), server::close);
             }
         };

@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.ScramVerifier;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
@@ -56,14 +55,14 @@ final class ConversationsTest {
     private final Map<String, Integer> states = new TreeMap<>();
     private long steps;
 
-    private static StandaloneServer nokv;
+    private static LocalServer nokv;
     private static PostgresServer postgres;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        nokv = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        nokv = LocalServer.start(directory);
         postgres = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-conversations"),
                 Map.of("fsync", "off",
                         "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "nokv",
@@ -80,7 +79,7 @@ final class ConversationsTest {
 
     @AfterAll
     static void stop() {
-        try (StandaloneServer _ = nokv; PostgresServer _ = postgres) {
+        try (LocalServer _ = nokv; PostgresServer _ = postgres) {
             nokv = null;
             postgres = null;
         }

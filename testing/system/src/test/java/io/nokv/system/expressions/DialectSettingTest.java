@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,11 +34,11 @@ final class DialectSettingTest {
     private static final String AS_POSTGRES = "36:00:00";
     private static final String AS_NOKV = "129600000";
 
-    private static StandaloneServer server;
+    private static LocalServer server;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        server = StandaloneServer.start(directory.resolve("data"),
+        server = LocalServer.start(directory.resolve("data"),
                 config(directory, "postgresql").withPorts(null, 0, 0, 0));
     }
 

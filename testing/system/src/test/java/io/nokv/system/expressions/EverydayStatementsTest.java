@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
@@ -61,7 +60,7 @@ final class EverydayStatementsTest {
     private static final Pattern ORDERED = Pattern.compile("(?i).* ORDER BY [^()]*");
     private static final Set<Integer> PLAIN_TYPES = Set.of(Types.INTEGER, Types.BIGINT, Types.VARCHAR);
 
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static PostgresServer reference;
     private static WireClient postgres;
     private static WireClient wire;
@@ -73,7 +72,7 @@ final class EverydayStatementsTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory);
         reference = PostgresServer.start(
                 SourceTree.resolve("testing/system/target/postgres-everyday-" + ProcessHandle.current().pid()),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));

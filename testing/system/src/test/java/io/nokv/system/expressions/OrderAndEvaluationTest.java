@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -42,7 +41,7 @@ final class OrderAndEvaluationTest {
             INSERT INTO files (path, type, size, uid, mtime) SELECT '/d/f' || i, 'FILE', i * 7 % 23, i % 4,
                 TIMESTAMPTZ '2026-01-01 00:00:00Z' + (i * 11 + 5) % 31 * INTERVAL '1 day' FROM generate_series(0, 29) i ORDER BY 1""";
 
-    private static StandaloneServer server;
+    private static LocalServer server;
     private static PostgresServer reference;
     private static WireClient postgres;
     private static WireClient wire;
@@ -54,7 +53,7 @@ final class OrderAndEvaluationTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        server = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        server = LocalServer.start(directory);
         reference = PostgresServer.start(
                 SourceTree.resolve("testing/system/target/postgres-order-" + ProcessHandle.current().pid()),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));

@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.function.Aggregates;
 import io.nokv.sql.function.Builtins;
 import io.nokv.sql.type.Dialect;
@@ -92,7 +91,7 @@ final class RandomExpressionsTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (StandaloneServer nokv = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
+        try (LocalServer nokv = LocalServer.start(directory);
                 PostgresServer postgres = PostgresServer.start(
                         SourceTree
                                 .resolve("testing/system/target/postgres-expressions-" + ProcessHandle.current().pid()),
