@@ -60,7 +60,7 @@ public final class BackupScheduleTest {
     private LocalServer start(String interval) {
         NokvConfig config = new ConfigLayers().environment(Map.of("NOKV_BACKUP_DESTINATION", backups().toString(),
                 "NOKV_BACKUP_INTERVAL_MILLIS", interval, "NOKV_BACKUP_KEEP", "1")).config();
-        return LocalServer.start(directory.resolve("data"), config.withPorts(null, 0, 0, 0));
+        return LocalServer.start(directory.resolve("data"), config.withPorts(null, 0, 0, 0).withPostgresPort(0));
     }
 
     private Path backups() {

@@ -86,7 +86,7 @@ final class IsolationSchedulesTest {
     void onServersThatShareAPostgresStore() throws IOException {
         String json = "{\"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\", \"active\": true}}";
         NokvConfig config = ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), json), directory)
-                .withPorts(null, 0, 0, 0);
+                .withPorts(null, 0, 0, 0).withPostgresPort(0);
         try (ServerSupervisor one = PostgresDeployment.start(Files.createDirectory(directory.resolve("one")), config);
                 ServerSupervisor two = PostgresDeployment.start(Files.createDirectory(directory.resolve("two")),
                         config)) {

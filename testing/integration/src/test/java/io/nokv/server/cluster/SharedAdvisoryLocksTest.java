@@ -70,7 +70,7 @@ final class SharedAdvisoryLocksTest {
     void onServersThatShareAPostgresStore() throws IOException {
         String json = "{\"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\", \"active\": true}}";
         NokvConfig config = ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), json), directory)
-                .withPorts(null, 0, 0, 0);
+                .withPorts(null, 0, 0, 0).withPostgresPort(0);
         try (ServerSupervisor leader = start("one", config);
                 ServerSupervisor second = start("two", config);
                 ServerSupervisor third = start("three", config)) {

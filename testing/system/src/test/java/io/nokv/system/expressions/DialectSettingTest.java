@@ -39,7 +39,7 @@ final class DialectSettingTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         server = LocalServer.start(directory.resolve("data"),
-                config(directory, "postgresql").withPorts(null, 0, 0, 0));
+                config(directory, "postgresql").withPorts(null, 0, 0, 0).withPostgresPort(0));
     }
 
     private static NokvConfig config(Path directory, String dialect) throws IOException {
