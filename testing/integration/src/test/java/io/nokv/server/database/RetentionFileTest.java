@@ -48,7 +48,8 @@ class RetentionFileTest {
 
     private void runServer(String json) throws IOException {
         Path file = Files.writeString(directory.resolve("nokv.json"), json);
-        LocalServer.start(data(), ConfigFile.find(file, directory).withPorts(null, 0, 0, 0).withPostgresPort(0)).close();
+        LocalServer.start(data(), ConfigFile.find(file, directory).withPorts(null, 0, 0, 0).withPostgresPort(0))
+                .close();
     }
 
     private DatabaseOptions applied(DatabaseOptions options) {

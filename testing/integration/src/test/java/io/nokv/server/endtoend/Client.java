@@ -62,7 +62,8 @@ interface Client {
         <T> T call(Function<Namespace, T> request) {
             try (NamespaceClient client = NamespaceClient
                     .connect(NamespaceClientOptions.of(address, 1).withDeadline(Duration.ofMinutes(1)))) {
-                return retry(error -> error instanceof NamespaceException e && e.reason().retryable(), () -> request.apply(client));
+                return retry(error -> error instanceof NamespaceException e && e.reason().retryable(),
+                        () -> request.apply(client));
             }
         }
     }
@@ -112,7 +113,8 @@ interface Client {
         }
     }
 
-    private static <T, E extends Exception> T retry(Predicate<Exception> isRetryable, Await.Probe<T, E> request) throws E {
+    private static <T, E extends Exception> T retry(Predicate<Exception> isRetryable, Await.Probe<T, E> request)
+            throws E {
         // The error is kept so that a timeout reports it.
         record Attempt<R>(Optional<R> result, String error) {}
 
