@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster write their rows to the backup location that they are configured with, and to no other. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class DirectBackupTest {
     private static final String DIRECTLY = "bytes directly";
 
@@ -36,6 +36,7 @@ class DirectBackupTest {
     private List<String> options = List.of();
 
     @Test
+    @Tag(Tier.SLOW)
     void toASharedDirectory() {
         backUpAndRestore(new BackupSection(directory.resolve("shared").toString(), null, null, null, null, null, null,
                 null, null));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of five stores are lost with the majority of some regions, and no survivor has all regions. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class LostMajorityTest {
     @TempDir
     private Path directory;
@@ -37,6 +37,9 @@ class LostMajorityTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theSurvivorsBecomeTheVoters(boolean keepLaterCommits) throws Exception {
+        if (keepLaterCommits) {
+            Tier.requireAll();
+        }
         try (TestCluster cluster = TestCluster.stopped(directory, 5)) {
             Bank bank = Bank.spreadOver(cluster);
             cluster.insist("operators --pause");

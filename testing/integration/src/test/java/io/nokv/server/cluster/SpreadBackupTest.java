@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup of five stores, of which none has all regions, restores onto any number of nodes. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class SpreadBackupTest {
     private static final String SNAPSHOTS = "SELECT label || ' ' || read_version FROM snapshots";
 
@@ -82,7 +82,7 @@ class SpreadBackupTest {
         assertTrue(before <= restored && restored <= after, before + " " + restored + " " + after);
         assertHasSnapshot(url, snapshots);
 
-        for (int size : List.of(3, 4)) {
+        for (int size : List.of(3, 4).subList(0, Tier.size(1, 2))) {
             try (TestCluster cluster = TestCluster.stopped(directory.resolve("restored" + size), size)) {
                 restoreAndStart(cluster);
                 assertTrue(cluster.awaitThreeReplicas().size() > 2);
@@ -105,6 +105,7 @@ class SpreadBackupTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theBackupOfOneNodeRestoresOntoMoreNodesThanReplicas() throws Exception {
         List<String> expected;
         long version;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reports of the probes and of {@code nokv cluster status} about a region that cannot commit. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class StalledLeaderTest {
     @TempDir
     private Path directory;
@@ -90,6 +90,7 @@ class StalledLeaderTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theStatusFailsWhileOneRegionIsUnavailable() {
         try (TestCluster cluster = new TestCluster(directory)) {
             int leader = cluster.leader();

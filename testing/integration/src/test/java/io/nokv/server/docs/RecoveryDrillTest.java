@@ -56,9 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows the guide to recovering from a bucket, with three nodes and MinIO. It replaces addresses and the time, and shortens the retention and the
- * interval. It runs for some minutes, because the safe point must pass a snapshot and the retention must pass the chosen minute.
+ * interval.
  */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 final class RecoveryDrillTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
@@ -75,6 +75,7 @@ final class RecoveryDrillTest {
 
     @TempDir
     private Path directory;
+    private boolean outlastsRetention;
 
     @AfterEach
     void stop() {
@@ -102,7 +103,8 @@ final class RecoveryDrillTest {
     private void configure(int node, TestBucket bucket) throws IOException {
         ObjectNode json = (ObjectNode) new ObjectMapper().readTree(page.blocks().getFirst().text());
         json.put("data", data(node).toString()).put("retentionMillis", "1min").withObject("/backup")
-                .put("intervalMillis", "20s").put("endpoint", bucket.settings().endpoint().toString())
+                .put("intervalMillis", outlastsRetention ? "20s" : "2s")
+                .put("endpoint", bucket.settings().endpoint().toString())
                 .put("region", Minio.REGION).put("credentialsFile", bucket.settings().credentialsFile().toString());
         json.withObject("/cluster").put("node", node);
         NODES.forEach(id -> json.withObject("/cluster/members").put(id.toString(), "127.0.0.1:" + ports.get(id - 1)));
@@ -188,8 +190,20 @@ final class RecoveryDrillTest {
         }
     }
 
+    /** Takes minutes, because the safe point must pass a snapshot and the retention must pass the chosen minute. */
     @Test
+    @Tag(Tier.SLOW)
     void aClusterWithoutDisksComesBackAtTheChosenMinute() throws IOException {
+        outlastsRetention = true;
+        followTheGuide();
+    }
+
+    @Test
+    void aClusterWithoutDisksComesBackAtTheChosenSecond() throws IOException {
+        followTheGuide();
+    }
+
+    private void followTheGuide() throws IOException {
         try (TestBucket bucket = new TestBucket(directory);
                 NamespaceClient client = NamespaceClient
                         .connect(NODES.stream().map(this::grpc).collect(Collectors.joining(",")), 8090)) {
@@ -223,8 +237,10 @@ final class RecoveryDrillTest {
         start(first);
         Await.until("the restarted node to report the age",
                 () -> Double.isFinite(metric(nodes.get(first).httpAddress(), "nokv_backup_age_seconds")));
-        Await.until("the safe point to pass the first snapshot",
-                () -> nodes.get(leader()).database().namespace().safePoint() > changed);
+        if (outlastsRetention) {
+            Await.until("the safe point to pass the first snapshot",
+                    () -> nodes.get(leader()).database().namespace().safePoint() > changed);
+        }
 
         expected.put(client.snapshotSubtree(MOUNT, sets, "v2").readVersion(), Map.copyOf(written));
         change(files, sets, 8, 14);
@@ -233,9 +249,9 @@ final class RecoveryDrillTest {
         long session = client.createSession(MOUNT, "a job", Session.MAX_TTL_MILLIS).id();
         long before = client.readVersion();
         long replaced = client.lookupPath(MOUNT, "/sets/f13".getBytes(UTF_8), false, 0).inode();
-        Instant minute = Instant.ofEpochMilli(new Timestamp(before).millis()).truncatedTo(ChronoUnit.MINUTES)
-                .plusSeconds(60);
-        Await.until("the minute", () -> Instant.now().isAfter(minute.plusMillis(100)));
+        ChronoUnit unit = outlastsRetention ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
+        Instant chosen = Instant.ofEpochMilli(new Timestamp(before).millis()).truncatedTo(unit).plus(1, unit);
+        Await.until("the chosen time", () -> Instant.now().isAfter(chosen.plusMillis(100)));
 
         change(files, sets, 1, 14);
         FileAppender log = files.append(create(client, ROOT, "job.log"));
@@ -244,7 +260,9 @@ final class RecoveryDrillTest {
         long lostCursor = client.readVersion();
         awaitBackup(client);
         snapshots.forEach(snapshot -> client.retireSnapshot(MOUNT, sets, snapshot.readVersion()));
-        Await.until("the retention to pass the chosen minute", () -> !hasBlobs(client, replaced, before));
+        if (outlastsRetention) {
+            Await.until("the retention to pass the chosen minute", () -> !hasBlobs(client, replaced, before));
+        }
         nodes.values().forEach(node -> node.namespace().executor().get().collectBlobs());
         files.collect();
         assertTrue(run(next("hold list"), List.of()).expect(0).out().contains("s3://acme/backups"));
@@ -254,7 +272,7 @@ final class RecoveryDrillTest {
             Files.move(data(node), directory.resolve("lost" + node));
         }
         assertTrue(run(next("backup"), bucket.options()).expect(0).out().contains("covers_from"));
-        String restore = next("restore").replace("2026-12-20T14:05Z", minute.toString().replace(":00Z", "Z"));
+        String restore = next("restore").replace("2026-12-20T14:05Z", chosen.toString().replace(":00Z", "Z"));
         for (int node : NODES) {
             List<String> options = new ArrayList<>(bucket.options());
             options.addAll(List.of("--config", config(node).toString()));
@@ -292,7 +310,7 @@ final class RecoveryDrillTest {
             assertReads(version.getValue(), files, sets, version.getKey());
         }
         assertTrue(client.contents().holds().stream().filter(BackupHold::isFinished)
-                .anyMatch(hold -> hold.createdAtMillis() > minute.toEpochMilli()
+                .anyMatch(hold -> hold.createdAtMillis() > chosen.toEpochMilli()
                         && hold.fromVersion() < before),
                 "the backup that was restored is still held");
     }

@@ -1,6 +1,7 @@
 package io.nokv.server.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.process.OtherVersion;
@@ -8,7 +9,7 @@ import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.SourceTree;
-import io.nokv.testing.Tools;
+import io.nokv.testing.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,16 +19,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A released commit: its sources in the Git history, its build, and its records. */
 public record Release(String version, String commit) {
     static final Path RECORDS = SourceTree.resolve("testing/integration/src/test/resources/releases");
-    /** One line for each release, oldest first: the version and the commit. */
+    /** One line for each release, oldest first: the version and the full commit id, by which a shallow clone can fetch it. */
     static final Path INDEX = RECORDS.resolve("releases.txt");
 
     public static List<Release> all() {
         return lines(INDEX).stream().map(line -> line.split(" ", -1)).map(words -> new Release(words[0], words[1]))
                 .toList();
+    }
+
+    /** Returns the release with this version. */
+    public static Release of(String version) {
+        return all().stream().filter(release -> release.version.equals(version)).findFirst().orElseThrow();
+    }
+
+    /** Returns the releases that the current tier builds: the newest one, or all of them with {@code --all}. */
+    public static List<Release> built() {
+        List<Release> all = all();
+        return all.subList(all.size() - Tier.size(1, all.size()), all.size());
     }
 
     static List<String> lines(Path file) {
@@ -75,12 +88,24 @@ public record Release(String version, String commit) {
         return tree;
     }
 
-    /** Skips the test, or fails it in CI, if the checkout is shallow or has no Git history. */
+    /** Fetches the commit if a shallow clone lacks it. Skips the test, also in CI, if it is still missing. */
     private void requireCommit() throws InterruptedException {
-        if (Programs.run(Map.of(), "git", "cat-file", "-e", commit + "^{commit}").code() != 0) {
-            Tools.skipOrFail("commit " + commit + " of release " + version
-                    + " is not in the Git history; use a full clone, or run git fetch --unshallow");
+        String fetched = "";
+        if (!hasCommit() && git("rev-parse", "--is-shallow-repository").out().strip().equals("true")) {
+            fetched = "; git fetch printed: "
+                    + git("fetch", "--no-tags", "--depth", "1", "origin", commit).out().strip();
         }
+        assumeTrue(hasCommit(), "commit " + commit + " of release " + version
+                + " is not in the Git history, so use a full clone" + fetched);
+    }
+
+    private boolean hasCommit() throws InterruptedException {
+        return git("cat-file", "-e", commit + "^{commit}").code() == 0;
+    }
+
+    private static Programs.Ended git(String... arguments) throws InterruptedException {
+        return Programs.run(Map.of("GIT_TERMINAL_PROMPT", "0"),
+                Stream.concat(Stream.of("git"), Stream.of(arguments)).toArray(String[]::new));
     }
 
     /** Returns a process that runs a test class with this release's classes and libraries. */

@@ -1,5 +1,6 @@
 package io.nokv.server.releases;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.testing.Tier;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds a release and writes its records: {@code ./nokv test --all ReleaseRecorderTest -Dnokv.record=VERSION:COMMIT}. */
+/** Builds a release and writes its records: {@code ./nokv test --all ReleaseRecorderTest -Dnokv.record=VERSION:COMMIT}, with the full commit id. */
 @Tag(Tier.SLOW)
 @EnabledIfSystemProperty(named = "nokv.record", matches = ".+:.+")
 class ReleaseRecorderTest {
@@ -29,6 +30,7 @@ class ReleaseRecorderTest {
     /** Returns the release to record, and adds it to the index if it is new. */
     private static Release release() throws IOException {
         String[] words = System.getProperty("nokv.record").split(":", -1);
+        assertEquals(40, words[1].length(), "give the full commit id, because a shallow clone can fetch no other");
         Release release = new Release(words[0], words[1]);
         if (!Release.all().contains(release)) {
             Files.write(Release.INDEX, List.of(words[0] + " " + words[1]), StandardOpenOption.APPEND);

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The driver, the Java client and the command of each release, built from its commit, work with the current server. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 @ParameterizedClass
-@MethodSource("io.nokv.server.releases.Release#all")
+@MethodSource("io.nokv.server.releases.Release#built")
 class ReleasedClientsTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
 
@@ -54,6 +54,7 @@ class ReleasedClientsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theCommandWorks() throws Exception {
         Files.writeString(Files.createDirectories(directory.resolve("source/sub")).resolve("a.txt"), "hello");
         List<String> versions = Release.all().subList(0, release.predecessors().size() + 1).stream()
