@@ -45,8 +45,10 @@ final class TokenVerifier {
         config.issuers().forEach((name, issuer) -> {
             IssuerKeys keys = new IssuerKeys(name, issuer);
             DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-            processor.setJWSTypeVerifier(
-                    new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+            // A type is a media type whose prefix is optional (RFC 7515), and RFC 9068 requires both forms for access tokens.
+            processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT,
+                    new JOSEObjectType("application/jwt"), new JOSEObjectType("at+jwt"),
+                    new JOSEObjectType("application/at+jwt"), null));
             processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, keys.cached()));
             processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(issuer.audience(),
                     new JWTClaimsSet.Builder().issuer(name).build(), Set.of("exp")));

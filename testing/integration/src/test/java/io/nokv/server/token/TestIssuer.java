@@ -1,6 +1,7 @@
 package io.nokv.server.token;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
@@ -64,7 +65,15 @@ public final class TestIssuer {
     }
 
     String sign(JWTClaimsSet.Builder claims, String keyId) throws JOSEException {
-        SignedJWT token = new SignedJWT(new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(keyId).build(), claims.build());
+        return sign(claims, new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(keyId));
+    }
+
+    String signWithType(JWTClaimsSet.Builder claims, String type) throws JOSEException {
+        return sign(claims, new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(keyId()).type(new JOSEObjectType(type)));
+    }
+
+    private String sign(JWTClaimsSet.Builder claims, JWSHeader.Builder header) throws JOSEException {
+        SignedJWT token = new SignedJWT(header.build(), claims.build());
         token.sign(new ECDSASigner(key));
         return token.serialize();
     }

@@ -44,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The verification of tokens, the mapping of claims, and the sources of keys. */
 @Tag(Tier.INTEGRATION)
@@ -144,6 +146,13 @@ class TokenLoginsTest {
         assertRejected("a".repeat(20_000), "limit");
         assertTrue(assertThrows(NamespaceException.class, () -> logins.user(new Caller(false, null, "Bearer " + valid)))
                 .toString().contains("only over TLS"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JWT", "jwt", "application/jwt", "at+jwt", "at+JWT", "application/at+jwt"})
+    void accessTokensAreAcceptedButNoTokensForOtherPurposes(String type) throws Exception {
+        assertEquals("ada", user(issuer.signWithType(claims("pod:ada"), type)));
+        assertRejected(issuer.signWithType(claims("pod:ada"), "logout+jwt"), "logout+jwt");
     }
 
     @Test
