@@ -131,6 +131,16 @@ tests:
           - { labels: '{alertname="NokvSourceNotFollowed", directory="stopped"}', value: 1 }
           - { labels: '{alertname="NokvSourceProblem", directory="unreadable"}', value: 1 }
 
+  - name: a snapshot schedule fires when it stays paused
+    interval: 1m
+    input_series:
+      - { series: 'nokv_snapshot_schedule_paused{job="j", instance="a", mount="1", directory="paused"}', values: "1x20" }
+      - { series: 'nokv_snapshot_schedule_paused{job="j", instance="a", mount="1", directory="resumed"}', values: "1x10 0x10" }
+    promql_expr_test:
+      - expr: count by (alertname, directory) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{ labels: '{alertname="NokvSnapshotSchedulePaused", directory="paused"}', value: 1 }]
+
   - name: a consumer that falls behind fires until it has caught up, and an expired one fires at once
     interval: 1m
     input_series:

@@ -100,6 +100,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "Directory {{ $labels.directory }} of mount {{ $labels.mount }} is {{ $value | humanizeDuration }} behind its source" }
+      - alert: NokvSnapshotSchedulePaused
+        expr: max by (job, mount, directory) (nokv_snapshot_schedule_paused) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The snapshot schedule of directory {{ $labels.directory }} of mount {{ $labels.mount }} is paused", description: "nokv snapshot schedule prints the reason." }
       - alert: NokvConsumerBehind
         expr: max by (job, mount, consumer) (nokv_consumer_lag_seconds) > 900
         for: 5m

@@ -6,6 +6,8 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -110,6 +112,29 @@ class SnapshotSchedulesTest {
             fs.namespace().retireMount(MOUNT);
             fs.reopen();
             Await.until("the end of the schedules", () -> fs.namespace().snapshotSchedules(MOUNT).isEmpty());
+        }
+    }
+
+    @Test
+    void aScheduleThatDependsOnTheRoleOfATokenIsRejected() {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open()) {
+            long d = fs.mkdir(ROOT, "d");
+            Users users = fs.namespace().users();
+            users.create("admin", null, true);
+            users.create("writers", null, false);
+            users.alter("writers", null, null, false);
+            users.grant("writers", MOUNT, d, Privilege.WRITE);
+            Namespace pod = new AccessControl(fs.namespace(), false)
+                    .as(Principals.ofToken(users.create("pod", null, false), List.of("writers")));
+            pod.snapshotSubtree(MOUNT, d, "by hand");
+            assertEquals(Reason.NOT_PERMITTED, refusal(() -> pod.scheduleSnapshots(MOUNT, d, 1, 0, 0)));
+            assertEquals(List.of(), fs.namespace().snapshotSchedules(MOUNT));
+
+            users.grant("pod", MOUNT, d, Privilege.WRITE);
+            assertEquals("", pod.scheduleSnapshots(MOUNT, d, 1, 0, 0).problem());
+            users.grant("pod", MOUNT, d, null);
+            pod.scheduleSnapshots(MOUNT, d, 0, 0, 0);
+            assertEquals(List.of(), fs.namespace().snapshotSchedules(MOUNT));
         }
     }
 

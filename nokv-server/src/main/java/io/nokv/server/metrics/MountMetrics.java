@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotSchedule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ public final class MountMetrics {
         SourceMetrics sources = new SourceMetrics();
         Map<String, List<JournalConsumer>> consumers = new LinkedHashMap<>();
         Map<String, JournalInfo> journals = new LinkedHashMap<>();
+        Map<String, List<SnapshotSchedule>> schedules = new LinkedHashMap<>();
         for (int i = 0; i < mounts.size(); i++) {
             Mount mount = mounts.get(i);
             String label = names ? mount.name() : String.valueOf(i + 1);
@@ -46,6 +48,7 @@ public final class MountMetrics {
                     all.add(new Used(label,
                             namespace.quota(mount.name(), Namespace.ROOT_INODE)));
                     sources.add(all.getLast().mount, namespace.sources().list(mount.name(), 0));
+                    schedules.put(label, namespace.snapshotSchedules(mount.name()));
                 }
             } catch (NamespaceException e) {
                 // A mount with a lost region must not hide the other mounts.
@@ -62,6 +65,9 @@ public final class MountMetrics {
         add(out, "nokv_mount_limit_inodes", "Inode quota of a mount. Absent if it has none.",
                 all.stream().filter(used -> used.quota.limitInodes() > 0).toList(), Quota::limitInodes);
         sources.write(out, System.currentTimeMillis());
+        out.metric("nokv_snapshot_schedule_paused", "gauge", "1 if a snapshot schedule takes no snapshots.");
+        schedules.forEach((mount, ofMount) -> ofMount.forEach(schedule -> out.sample(schedule.problem().isEmpty() ? 0 : 1,
+                "mount", mount, "directory", String.valueOf(schedule.rootInode()))));
         out.metric("nokv_journal_used_bytes", "gauge", "Size of a mount's journal. Absent if it has none.");
         journals.forEach((mount, journal) -> out.sample(journal.bytes(), "mount", mount));
         addConsumers(out, "nokv_consumer_lag_seconds", "Age of a consumer's oldest unfinished change.", consumers,

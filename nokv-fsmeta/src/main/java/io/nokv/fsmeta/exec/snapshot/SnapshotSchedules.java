@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 public final class SnapshotSchedules {
     /** The longest wait. It bounds the delay after a step of the clock, and after the end of a pause. */
     private static final long MAX_WAIT_MILLIS = 60_000;
+    private static final String NO_PRIVILEGE = "its owner may no longer write to the directory";
 
     private final TxnRunner runner;
     private final ExpiryClock clock;
@@ -94,6 +95,11 @@ public final class SnapshotSchedules {
             }
             mounts.admit(txn, reads.mount, name);
             reads.requireDirectory(root);
+            if (problem(reads, root, owner).equals(NO_PRIVILEGE)) {
+                throw new NamespaceException(Reason.NOT_PERMITTED, "the snapshot schedule of directory " + root
+                        + " could never run, because a schedule does not have the roles of a token; grant the write"
+                        + " privilege or the role to the user, or set the schedule as another user");
+            }
             if (old == null && all.size() >= SnapshotSchedule.MAX_PER_MOUNT) {
                 throw new NamespaceException(Reason.TOO_LARGE,
                         "a mount can have at most " + SnapshotSchedule.MAX_PER_MOUNT + " snapshot schedules");
@@ -164,7 +170,7 @@ public final class SnapshotSchedules {
         return user.privilege(reads.mountName) == Privilege.WRITE
                 || Arrays.stream(path).anyMatch(user.directories(reads.mountName, Privilege.WRITE)::contains)
                         ? ""
-                        : "its owner may no longer write to the directory";
+                        : NO_PRIVILEGE;
     }
 
     private long run(Mounts.Registered mount) {

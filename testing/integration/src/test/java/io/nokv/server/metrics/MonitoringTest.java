@@ -74,6 +74,10 @@ class MonitoringTest {
             assertThrows(SQLException.class, () -> statement.execute("SELECT x"));
             statement.execute("INSERT INTO journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)");
             statement.execute("INSERT INTO consumers (name) VALUES ('labels')");
+            statement.execute("SELECT * FROM SCHEDULE_SNAPSHOTS('/', daily => 1)");
+            statement.execute("INSERT INTO files (path, type) VALUES ('/gone', 'DIRECTORY')");
+            statement.execute("SELECT * FROM SCHEDULE_SNAPSHOTS('/gone', daily => 1)");
+            statement.execute("DELETE FROM files WHERE path = '/gone'");
             Source source = namespace.sources().change("default", Namespace.ROOT_INODE,
                     new SourceChange.Claim("file:///data", "none", "follower", 5_000));
             namespace.sources().change("default", Namespace.ROOT_INODE,
@@ -123,6 +127,12 @@ class MonitoringTest {
         assertTrue(missing.size() > 15, missing.toString());
         missing.removeAll(there);
         assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    void aPausedSnapshotScheduleIsShown() throws Exception {
+        assertEquals(List.of(0.0, 1.0), metrics("").lines().filter(line -> line.startsWith("nokv_snapshot_schedule_paused{"))
+                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))).toList());
     }
 
     /** One type and one help for each, all samples together; counters end in _total, times are seconds. */
