@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +33,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,12 +43,15 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Two servers differ only in what a user may not see. The same random calls of that user must get the same responses from both, and must leave
- * everything unchanged that the user may not change. {@code -Dnokv.steps=N} sets the number of calls.
+ * everything unchanged that the user may not change. {@code -Dnokv.steps=N} sets the number of calls, and {@code -Dnokv.seconds=N} the least
+ * duration.
  */
 @Tag(Tier.INTEGRATION)
 class NonInterferenceTest {
     private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(700, Tier.soak(5_000, 100_000)));
+    private static final long SECONDS = Long.getLong("nokv.seconds", 0);
     private static final int STEPS_PER_ROUND = 300;
+    private static final int STEPS_PER_CROSSING = 40;
     /** After this many rounds the servers are replaced. */
     private static final int MAX_ROUNDS = 35;
     private static final Pattern INTERNAL_ERROR = Pattern.compile("failed: (INTERNAL|UNKNOWN|XX0|500)|\"INTERNAL\"");
@@ -57,14 +63,19 @@ class NonInterferenceTest {
 
     private final List<Kind> kinds = UserCalls.all(CATALOG.tables().stream().map(SqlCatalog.Table::name).toList());
     private final Deque<Kind> deck = new ArrayDeque<>();
+    private final Deque<Crossing.Plan> plans = new ArrayDeque<>();
+    private final Set<Crossing.Way> crossed = EnumSet.noneOf(Crossing.Way.class);
     /** The numbers of calls and of successful calls, by kind. */
     private final Map<String, int[]> outcomes = new TreeMap<>();
 
     @Test
     void hiddenRowsChangeNoResponseAndNoCallChangesThem() throws Exception {
         Replay.run(NonInterferenceTest.class, "hiddenRowsChangeNoResponseAndNoCallChangesThem", entropy -> {
-            for (int left = Math.ceilDiv(STEPS, STEPS_PER_ROUND); left > 0; left -= MAX_ROUNDS) {
-                play(new Random(entropy.nextLong()), Math.min(left, MAX_ROUNDS));
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+            IntPredicate goesOn = round -> round < Math.ceilDiv(STEPS, STEPS_PER_ROUND) || System.nanoTime() - end < 0;
+            for (int first = 0; goesOn.test(first); first += MAX_ROUNDS) {
+                int done = first;
+                play(new Random(entropy.nextLong()), round -> round < MAX_ROUNDS && goesOn.test(done + round));
                 System.out.println(outcomes.values().stream().mapToInt(counts -> counts[0]).sum() + " calls so far");
             }
         });
@@ -73,10 +84,11 @@ class NonInterferenceTest {
         System.out.println(calls + " calls with equal responses, " + succeeded + " successful; never successful: "
                 + outcomes.keySet().stream().filter(kind -> outcomes.get(kind)[1] == 0).toList());
         assertEquals(kinds.size(), outcomes.size(), "every kind of call was made");
+        assertEquals(EnumSet.allOf(Crossing.Way.class), crossed, "every kind of crossing was made");
         assertTrue(succeeded > calls / 4, "most calls fail, so the test compares little");
     }
 
-    private void play(Random random, int rounds) throws Exception {
+    private void play(Random random, IntPredicate hasRound) throws Exception {
         try (TwinServer first = new TwinServer(); TwinServer second = new TwinServer()) {
             List<TwinServer> twins = List.of(first, second);
             assertEquals(Set.of(UserCalls.SERVICE.getFullName()), first.services().stream()
@@ -88,7 +100,7 @@ class NonInterferenceTest {
                             throw new AssertionError("the user cancelled a statement of root");
                         });
             }
-            for (int number = 0; number < rounds; number++) {
+            for (int number = 0; hasRound.test(number); number++) {
                 Profile profile = List.of(Profile.values()).get(number % Profile.values().length);
                 play(twins, new TwinRound(twins, random, number, profile), random);
             }
@@ -98,19 +110,27 @@ class NonInterferenceTest {
     private void play(List<TwinServer> twins, TwinRound round, Random random) throws Exception {
         try (UserConnection first = new UserConnection(twins.get(0), round);
                 UserConnection second = new UserConnection(twins.get(1), round)) {
+            int nextCrossing = 0;
             for (int step = 0; step < STEPS_PER_ROUND; step++) {
+                List<Kind> next = new ArrayList<>();
                 // A change of a mount's settings makes open transactions conflict, which is documented as observable.
                 boolean idle = !first.session.inTransaction();
                 if (step == STEPS_PER_ROUND - 10) {
                     round.replaceUser();
                 } else if (step > STEPS_PER_ROUND - 40 && idle) {
                     round.freeze();
+                } else if (step >= nextCrossing && idle) {
+                    nextCrossing += STEPS_PER_CROSSING;
+                    if (cross(round, random)) {
+                        next.addAll(EarlierStates.KINDS);
+                    }
                 } else if (random.nextInt(25) == 0) {
                     round.changeBorder();
                 } else if (random.nextInt(40) == 0 && idle) {
                     round.changeHidden();
                 }
-                Kind kind = nextKind(random);
+                next.add(nextKind(random));
+                for (Kind kind : next) {
                 Call call = kind.next().apply(new Arguments(random, round, round.granted()));
                 try {
                     compare(twins, round, kind, call, List.of(first, second));
@@ -120,8 +140,21 @@ class NonInterferenceTest {
                                     + call.description() + "\n" + e.getMessage(),
                             e);
                 }
+                }
             }
         }
+    }
+
+    /** Draws without replacement, and repeats a crossing that was prevented. */
+    private boolean cross(TwinRound round, Random random) {
+        if (plans.isEmpty()) {
+            plans.addAll(Crossing.Plan.shuffled(random));
+        }
+        boolean succeeded = round.cross(plans.element());
+        if (succeeded) {
+            crossed.add(plans.remove().way());
+        }
+        return succeeded;
     }
 
     /** Draws without replacement, so that a short run makes every kind of call. */

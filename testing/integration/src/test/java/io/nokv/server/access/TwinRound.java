@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SourceChange;
@@ -44,6 +45,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * One user and three mounts in both servers, which differ only in what the user may not see. The user may change all of {@link #own} and has no
@@ -88,6 +90,9 @@ final class TwinRound {
     final List<Long> versions = new ArrayList<>();
     /** By server and mount. */
     final List<Map<String, MountContents>> contents = new ArrayList<>(List.of(Map.of(), Map.of()));
+
+    /** A version between the creation of the files of the latest {@link Crossing} and its transaction. */
+    long beforeCrossing;
 
     private final List<TwinServer> twins;
     private final Random random;
@@ -144,6 +149,7 @@ final class TwinRound {
             admin.sources().change(mount, at.get("free"), new SourceChange.Claim(hidden, "none", hidden, 3_600_000));
         });
         read();
+        beforeCrossing = versions.getLast();
         for (int i = 0; i < 6; i++) {
             changeBorder();
             changeHidden();
@@ -234,9 +240,11 @@ final class TwinRound {
         }
     }
 
-    /** The user may see the consumer {@code labels}. In every other round, {@code w} exists and is hidden. */
+    /** The user may see the consumers of {@code /top/pub}. In every other round, {@code w} exists and is hidden. */
     private void createConsumers(int side, Journals journals, int number) {
-        journals.createConsumer(mount, "labels", at.get("pub"), JournalConsumer.FROM_OLDEST, false);
+        for (String name : List.of("labels", "crossings", "relayed")) {
+            journals.createConsumer(mount, name, at.get("pub"), JournalConsumer.FROM_OLDEST, false);
+        }
         journals.createConsumer(mount, SECRET + side, ROOT, JournalConsumer.FROM_OLDEST, true);
         if (number % 2 == 0) {
             journals.createConsumer(mount, "w", at.get("out" + variant(side)), JournalConsumer.FROM_OLDEST, false);
@@ -362,6 +370,42 @@ final class TwinRound {
             }
         });
         read();
+    }
+
+    long pub() {
+        return at.get("pub");
+    }
+
+    /** Changes a file and moves it across the border in one transaction. Returns false if a quota or an authority has prevented that. */
+    boolean cross(Crossing.Plan plan) {
+        if (frozen) {
+            return false;
+        }
+        String name = "n" + serial++;
+        List<Crossing> crossings = IntStream.range(0, 2)
+                .mapToObj(side -> new Crossing(plan, mount, pub(), at.get("in"), name, SECRET + variant(side))).toList();
+        if (!succeedsInBoth((side, admin) -> crossings.get(side).prepare(admin))) {
+            return false;
+        }
+        beforeCrossing = versions.getLast();
+        return succeedsInBoth((side, admin) -> crossings.get(side).commit(admin));
+    }
+
+    private boolean succeedsInBoth(Change change) {
+        boolean[] failed = new boolean[2];
+        inBoth((side, admin) -> {
+            try {
+                change.apply(side, admin);
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.QUOTA_EXCEEDED && e.reason() != Reason.FENCED) {
+                    throw e;
+                }
+                failed[side] = true;
+            }
+        });
+        read();
+        assertEquals(failed[0], failed[1]);
+        return !failed[0];
     }
 
     /** Makes different changes in the hidden parts of the two servers. */

@@ -204,6 +204,7 @@ final class UserCalls {
         kinds.add(new Kind("forged removal", 4, UserCalls::forgedRemoval));
         kinds.add(new Kind("lookups agree", 8, UserCalls::lookupsAgree));
         kinds.add(new Kind("counts agree", 4, UserCalls::countsAgree));
+        kinds.addAll(EarlierStates.KINDS);
         return kinds;
     }
 
@@ -221,7 +222,7 @@ final class UserCalls {
         return rpc(method.getName(), request.build());
     }
 
-    private static Call rpc(String name, Message request) {
+    static Call rpc(String name, Message request) {
         return new Call(request, connection -> connection.rpc(SERVICE.findMethodByName(name), request));
     }
 
@@ -278,7 +279,7 @@ final class UserCalls {
         });
     }
 
-    private static Call sql(String template, Arguments arguments) {
+    static Call sql(String template, Arguments arguments) {
         List<Object> values = new ArrayList<>();
         Matcher matcher = PARAMETER.matcher(template);
         while (matcher.find()) {
@@ -315,6 +316,8 @@ final class UserCalls {
             case "value" -> a.value();
             case "session" -> a.session();
             case "past" -> a.pastVersion();
+            case "before" -> a.round.beforeCrossing;
+            case "pub" -> "/top/pub";
             case "snapshotRoot" -> a.snapshotRoot();
             case "snapshotVersion" -> a.snapshotVersion();
             case "small" -> (long) a.small();
@@ -353,7 +356,7 @@ final class UserCalls {
                 "/console/api/" + name + query);
     }
 
-    private static Call http(String method, String path) {
+    static Call http(String method, String path) {
         return new Call(method + " " + path, connection -> {
             String response = connection.http(method, path);
             // The load and size of the whole server are public, but no name or value is.
