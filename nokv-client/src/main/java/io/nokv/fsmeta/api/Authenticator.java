@@ -40,6 +40,11 @@ public interface Authenticator {
     /** As {@link #exchange()}. @param user as the client named it before, whatever the messages say; null: as they say */
     PasswordExchange exchange(String user);
 
+    /** Begins the same login as {@link #exchange(String)}, for a known connection. */
+    default PasswordExchange exchange(String user, Caller caller) {
+        return exchange(user);
+    }
+
     /** The server's side of SCRAM-SHA-256 (RFC 5802). For one connection. */
     interface PasswordExchange {
         /** The answer to the client's next message, of which there are two. */

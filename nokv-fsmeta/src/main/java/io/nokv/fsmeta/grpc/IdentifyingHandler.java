@@ -4,6 +4,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Authenticator;
@@ -83,7 +84,8 @@ final class IdentifyingHandler<Q, R> implements ServerCallHandler<Q, R> {
         SSLSession tls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         boolean local = from instanceof InetSocketAddress peer && peer.getAddress().isLoopbackAddress();
-        return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls), headers.get(AUTHORIZATION));
+        return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls), headers.get(AUTHORIZATION),
+ FailedLogins.addressOf(from));
     }
 
     /** Keeps what is told of a call until it is known whose it is. */

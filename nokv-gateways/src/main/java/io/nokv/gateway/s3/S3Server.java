@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.content.MissingBytesException;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Identifiers;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** S3's REST API over a mount: buckets are the directories in its root, and objects are the files below them. Thread-safe. */
@@ -26,12 +28,15 @@ public final class S3Server implements AutoCloseable {
     private static final Duration UPLOAD_LIFETIME = Duration.ofDays(7);
     /** The values of the Host header that no DNS server controls. */
     private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[\\d.]+|\\[[\\p{XDigit}:.]+])(:\\d+)?");
+    private static final Pattern KEY_IN_HEADER = Pattern.compile("Credential=([^/,]*)/");
+    private static final Pattern KEY_IN_QUERY = Pattern.compile("^([^/]*)/");
 
     /** The objects with the privileges of the gateway's own user. */
     private final Objects gateway;
     private final S3ServerOptions options;
     /** Null if requests need no signature. */
     private final SignatureV4 signatures;
+    private final FailedLogins failedLogins = new FailedLogins("S3", System::nanoTime);
     private final HttpServer server;
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -89,7 +94,7 @@ public final class S3Server implements AutoCloseable {
                 if (options.rejectsBrowsers()) {
                     rejectBrowser(request);
                 }
-                chain = signatures == null ? null : signatures.check(request);
+                chain = signatures == null ? null : authenticate(request, exchange);
             } catch (S3Exception e) {
                 answer.refuse(e);
                 return;
@@ -103,8 +108,34 @@ public final class S3Server implements AutoCloseable {
                 }
                 // A client that is still sending would see a reset connection instead of the error.
                 request.body().transferTo(OutputStream.nullOutputStream());
-                answer.refuse(translate(request, e));
+                S3Exception error = translate(request, e);
+                if (error.error() == S3Error.INVALID_ACCESS_KEY_ID) {
+                    logFailedLogin(request, exchange, error);
+                }
+                answer.refuse(error);
             }
+        }
+    }
+
+    private SignatureV4.Chain authenticate(Request request, HttpExchange exchange) {
+        try {
+            return signatures.check(request);
+        } catch (S3Exception e) {
+            logFailedLogin(request, exchange, e);
+            throw e;
+        }
+    }
+
+    private void logFailedLogin(Request request, HttpExchange exchange, S3Exception error) {
+        String header = request.header("authorization");
+        String credential = header != null ? header : request.query().get("X-Amz-Credential");
+        if (credential != null) {
+            Matcher key = (header != null ? KEY_IN_HEADER : KEY_IN_QUERY).matcher(credential);
+            // The message for a wrong signature quotes the request, whose headers can be secret.
+            failedLogins.log(FailedLogins.addressOf(exchange.getRemoteAddress()), key.find() ? key.group(1) : "",
+                    error.error() == S3Error.SIGNATURE_DOES_NOT_MATCH
+                            ? "the signature is wrong"
+                            : String.valueOf(error.getMessage()));
         }
     }
 

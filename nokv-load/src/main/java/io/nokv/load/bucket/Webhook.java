@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.load.input.InputException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -22,6 +23,7 @@ public final class Webhook implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore bodies = new Semaphore(MAX_BODIES);
+    private final FailedLogins failedLogins = new FailedLogins("webhook", System::nanoTime);
     private final byte[] secret;
     private final S3Events events;
 
@@ -51,6 +53,8 @@ public final class Webhook implements AutoCloseable {
     private int handle(HttpExchange exchange) throws IOException {
         String given = exchange.getRequestHeaders().getFirst("Authorization");
         if (given == null || !MessageDigest.isEqual(secret, given.replaceFirst("(?i)^Bearer +", "").getBytes(UTF_8))) {
+            failedLogins.log(FailedLogins.addressOf(exchange.getRemoteAddress()), "",
+                    given == null ? "the request has no Authorization header" : "the secret is wrong");
             return HttpURLConnection.HTTP_UNAUTHORIZED;
         }
         if (!events.hints().isOpen()) {

@@ -2,7 +2,9 @@ package io.nokv.server.avatica;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.server.access.LoggedLogins;
 import io.nokv.server.config.AvaticaSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.tls.ServerTls;
@@ -12,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.calcite.avatica.server.HttpServer;
 import org.apache.calcite.avatica.server.ServerCustomizer;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
@@ -76,6 +81,23 @@ public final class AvaticaListener implements AutoCloseable {
         errors.setShowStacks(false);
         errors.setShowServlet(false);
         jetty.setErrorHandler(errors);
+        FailedLogins failures = new FailedLogins("Avatica", System::nanoTime);
+        jetty.setRequestLog((request, response) -> logFailure(failures, request, response));
+    }
+
+    /** Jetty checks the password before any handler runs, so only the response shows a failed login. */
+    private static void logFailure(FailedLogins failures, Request request, Response response) {
+        String authorization = request.getHeader("Authorization");
+        String challenge = Objects.requireNonNullElse(response.getHeader("WWW-Authenticate"), "");
+        boolean isWrong = response.getStatus() == HttpStatus.UNAUTHORIZED_401 && !challenge.contains("stale=true");
+        boolean isForbidden = response.getStatus() == HttpStatus.FORBIDDEN_403 && request.getHeader("Origin") == null;
+        if (authorization != null && (isWrong || isForbidden)) {
+            failures.log(FailedLogins.addressOf(request.getRemoteInetSocketAddress()),
+                    LoggedLogins.claimedUser(authorization),
+                    isWrong
+                            ? "the name and password are not in the password file"
+                            : "the user lacks the role " + ROLE + " in the password file, or may not log in to NoKV");
+        }
     }
 
     /** Returns HOST:PORT. */

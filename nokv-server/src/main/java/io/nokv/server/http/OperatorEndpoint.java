@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
@@ -215,7 +216,7 @@ public final class OperatorEndpoint implements AutoCloseable {
         SSLSession session = exchange instanceof HttpsExchange encrypted ? encrypted.getSSLSession() : null;
         return new Caller(session != null || exchange.getRemoteAddress().getAddress().isLoopbackAddress(),
                 session != null && tls.isKnown() != null && tls.isKnown().test(session) ? CommonName.of(session) : null,
-                exchange.getRequestHeaders().getFirst("Authorization"));
+                exchange.getRequestHeaders().getFirst("Authorization"), FailedLogins.addressOf(exchange.getRemoteAddress()));
     }
 
     /** Whether the site that a browser shows is another one, where nobody is asked for a password. With TLS no certificate names that site. */

@@ -2,6 +2,7 @@ package io.nokv.server.supervisor;
 
 import io.grpc.InsecureServerCredentials;
 import io.nokv.base.error.Closer;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
@@ -10,6 +11,7 @@ import io.nokv.fsmeta.grpc.FsmetaGrpcServer;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.RpcStats;
 import io.nokv.server.access.AccessKeyLogins;
+import io.nokv.server.access.LoggedLogins;
 import io.nokv.server.access.Logins;
 import io.nokv.server.access.UserQuotas;
 import io.nokv.server.avatica.AvaticaAddOn;
@@ -54,6 +56,7 @@ public final class ClientServers {
     private SlowOperations slow;
     private AccessControl access;
     private Authenticator logins;
+    private Authenticator httpLogins;
     private UserQuotas quotas;
     /** Null in a dedicated store, as the next three. */
     private ConsoleClients.DataAccess consoleData;
@@ -102,6 +105,7 @@ public final class ClientServers {
         if (!config.tokens().issuers().isEmpty()) {
             logins = new TokenLogins(logins, database.namespace().users(), config.tokens(), database.ports().clock());
         }
+        httpLogins = logged("HTTP", logins, true);
         quotas = new UserQuotas(config.users(), access::isAdministrator, database.ports().clock(),
                 database.ports().scheduler()::pause);
         SqlEngine sql = database.sqlForClients(access);
@@ -109,6 +113,10 @@ public final class ClientServers {
         if (!config.cluster().isStore()) {
             listen(sql, config, tls);
         }
+    }
+
+    private Authenticator logged(String port, Authenticator authenticator, boolean logsCertificates) {
+        return new LoggedLogins(authenticator, new FailedLogins(port, database.ports().clock()::monotonicNanos), logsCertificates);
     }
 
     private void listen(SqlEngine ofClients, NokvConfig config, ServerTls tls) {
@@ -120,7 +128,7 @@ public final class ClientServers {
                 .maxAnswersBytes(heap / 8)
                 .maxCallsPerConnection(config.grpc().maxCallsPerConnection()).build();
         grpc = FsmetaGrpcServer.start(access::as, quotas::of,
-                new AccessKeyLogins(logins, database.namespace().users()), grpcOptions,
+                logged("gRPC", new AccessKeyLogins(logins, database.namespace().users()), true), grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls(),
                 () -> readiness.reasonNotReady() == null, database.ports().memory(), database.leaderHints());
 
@@ -138,7 +146,7 @@ public final class ClientServers {
                 metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
         SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
         consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler(), database::store);
-        jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logins, database.ports().clock(),
+        jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logged("JDBC", logins, true), database.ports().clock(),
                 database.ports().scheduler());
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
                 .withLimits(config.jdbc().maxRequestBytes(), config.jdbc().statementTimeoutMillis())
@@ -147,7 +155,7 @@ public final class ClientServers {
                 .withSettings(config.postgres().sessionDefaults(config.jdbc()));
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
-                        logins, jdbc.limits(), database.ports().scheduler(), database.ports().clock()));
+                        logged("PostgreSQL", logins, false), jdbc.limits(), database.ports().scheduler(), database.ports().clock()));
         if (config.avatica().port() != null) {
             avatica = AvaticaListener.start(config, tls, new BlockingRequests(jdbc), database.namespace().users());
         }
@@ -201,7 +209,7 @@ public final class ClientServers {
 
     /** For the console. */
     public ConsoleClients console() {
-        return new ConsoleClients(access, logins, running, this::counts,
+        return new ConsoleClients(access, httpLogins, running, this::counts,
                 database::hotDirectories, database::holds, consoleData);
     }
 
@@ -219,7 +227,7 @@ public final class ClientServers {
     /** Whether the caller is an administrator, or everybody may do everything. */
     public boolean mayAdminister(Caller caller) {
         try {
-            return access.isAdministrator(logins.user(caller));
+            return access.isAdministrator(httpLogins.user(caller));
         } catch (NamespaceException e) {
             return false;
         }

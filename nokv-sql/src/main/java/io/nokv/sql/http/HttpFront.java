@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
@@ -220,7 +221,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         String path = new QueryStringDecoder(request.uri()).path();
         if (path.equals(LOGIN_PATH)) {
-            logIn(ctx, keepAlive, bytes);
+            logIn(ctx, keepAlive, bytes, caller(ctx, headers));
             return;
         }
         identify(ctx, keepAlive, bytes, caller(ctx, headers),
@@ -231,16 +232,16 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         boolean local = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress().isLoopbackAddress();
         return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls.engine().getSession()),
-                headers.get(HttpHeaderNames.AUTHORIZATION));
+                headers.get(HttpHeaderNames.AUTHORIZATION), FailedLogins.addressOf(ctx.channel().remoteAddress()));
     }
 
     /** One of the two messages of a login; the users may have to be read for it. */
-    private void logIn(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes) {
+    private void logIn(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes, Caller caller) {
         giveBodyBack();
         served = () -> {};
         endpoint.scheduler().execute("jdbc-login", () -> {
             try {
-                ReplayCache.Answer answer = loginAnswer(new String(bytes, StandardCharsets.UTF_8));
+                ReplayCache.Answer answer = loginAnswer(new String(bytes, StandardCharsets.UTF_8), caller);
                 ctx.executor().execute(() -> {
                     write(ctx, keepAlive, "text/plain;charset=utf-8", HttpResponseStatus.valueOf(answer.status()),
                             answer.body());
@@ -253,10 +254,10 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     }
 
     /** On a flow, while the event loop takes nothing of this connection. */
-    private ReplayCache.Answer loginAnswer(String message) {
+    private ReplayCache.Answer loginAnswer(String message, Caller caller) {
         try {
             if (login == null) {
-                login = endpoint.authenticator().exchange();
+                login = endpoint.authenticator().exchange(null, caller);
             }
             byte[] answer = utf8(login.answer(message));
             user = login.user();

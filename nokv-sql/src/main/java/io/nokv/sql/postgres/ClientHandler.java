@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
@@ -258,7 +259,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private Caller caller() {
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         boolean local = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress().isLoopbackAddress();
-        return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls.engine().getSession()), null);
+        return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls.engine().getSession()), null,
+ FailedLogins.addressOf(ctx.channel().remoteAddress()));
     }
 
     // ---- the queue --------------------------------------------------------------------------------------------

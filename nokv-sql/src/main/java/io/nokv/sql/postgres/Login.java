@@ -97,7 +97,7 @@ final class Login {
             principal = known;
             return;
         }
-        exchange = authenticator.exchange(user());
+        exchange = authenticator.exchange(user(), caller);
         Reply.authentication(out.buffer(), SASL, (MECHANISM + "\0\0").getBytes(StandardCharsets.US_ASCII));
         out.send();
     }
@@ -116,7 +116,7 @@ final class Login {
     void answer(byte[] message) {
         if (tokenHolder != null) {
             principal = authenticator.user(new Caller(tokenHolder.confidential(), tokenHolder.certified(),
-                    "Bearer " + new MessageReader(message).text()));
+                    "Bearer " + new MessageReader(message).text(), tokenHolder.address()));
             return;
         }
         String text;

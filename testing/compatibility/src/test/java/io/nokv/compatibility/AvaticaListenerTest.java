@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.login.FailedLogins;
 import io.nokv.server.avatica.AvaticaAddOn;
 import io.nokv.server.config.AvaticaSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Await;
+import io.nokv.testing.CapturedLog;
 import io.nokv.testing.SourceTree;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -143,8 +146,11 @@ class AvaticaListenerTest {
     }
 
     private static void assertStatus(int status, String url, String user, String password) {
-        Exception failure = assertThrows(Exception.class, () -> connect(url, user, password).close());
-        assertTrue(failure.toString().contains("HTTP/" + status), failure.toString());
+        try (CapturedLog log = new CapturedLog(FailedLogins.LOGGER)) {
+            Exception failure = assertThrows(Exception.class, () -> connect(url, user, password).close());
+            assertTrue(failure.toString().contains("HTTP/" + status), failure.toString());
+            Await.until("the failure is logged", () -> log.has("failed Avatica login from 127.0.0.1 as \"" + user + "\""));
+        }
     }
 
     @ParameterizedTest

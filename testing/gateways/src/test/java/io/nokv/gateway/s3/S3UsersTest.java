@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.login.FailedLogins;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.AccessKey;
@@ -24,6 +25,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.gateway.EmbeddedNamespace;
 import io.nokv.gateway.SecuredServer;
+import io.nokv.testing.CapturedLog;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -267,7 +269,11 @@ class S3UsersTest {
                 }
             }
         }
-        fails("SignatureDoesNotMatch", () -> client(new SecuredServer.Key(key.id(), stored)).listBuckets());
+        try (CapturedLog log = new CapturedLog(FailedLogins.LOGGER)) {
+            fails("SignatureDoesNotMatch", () -> client(new SecuredServer.Key(key.id(), stored)).listBuckets());
+            assertTrue(log.messages().contains("failed S3 login from 127.0.0.1 as \"" + key.id() + "\": the signature is wrong"),
+                    log.messages().toString());
+        }
 
         Path other = Files.writeString(directory.resolve("other.key"), "another key file".repeat(2));
         Files.setPosixFilePermissions(other, PosixFilePermissions.fromString("rw-r--r--"));

@@ -2,9 +2,11 @@ package io.nokv.server.token;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.login.FailedLogins;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -15,6 +17,7 @@ import io.nokv.server.config.TlsSection;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.server.tls.ClientTls;
+import io.nokv.testing.CapturedLog;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -193,6 +196,39 @@ class TokenPortsTest {
             assertEquals(401, get(client, "/console/api/overview", "Bearer " + expired).statusCode());
             assertEquals(200,
                     get(client, "/debug/vars?names=true", "Bearer " + Files.readString(admin).strip()).statusCode());
+        }
+    }
+
+    @Test
+    void everyPortLogsFailedLoginsWithoutTheirSecrets() throws Exception {
+        try (CapturedLog log = new CapturedLog(FailedLogins.LOGGER);
+                HttpClient http = HttpClient.newBuilder().sslContext(TLS.http()).build()) {
+            NamespaceClientOptions grpc = NamespaceClientOptions.of(server.grpcAddress(), 1).withCredentials(TLS.grpc());
+            for (NamespaceClientOptions options : List.of(grpc.withLogin("bob", "guessed"), grpc.withTokenFile(file(expired)))) {
+                try (NamespaceClient client = NamespaceClient.connect(options)) {
+                    assertThrows(NamespaceException.class, client::mounts);
+                }
+            }
+            for (String url : List.of("jdbc:nokv://" + server.jdbcAddress() + "/default?",
+                    "jdbc:postgresql://" + server.postgresAddress() + "/default?sslmode=verify-full&")) {
+                assertThrows(SQLException.class,
+                        () -> DriverManager.getConnection(url + "sslrootcert=" + AUTHORITY, "bob", "guessed"));
+            }
+            assertThrows(SQLException.class, () -> jdbc(file(expired)));
+            assertThrows(SQLException.class, () -> postgres(expired));
+            get(http, "/debug/vars?names=true", "Basic " + Base64.getEncoder().encodeToString("bob:guessed".getBytes(UTF_8)));
+            get(http, "/console/api/overview", "Bearer " + expired);
+            get(http, "/console/api/overview", "Basic " + Base64.getEncoder().encodeToString("guessed".getBytes(UTF_8)));
+            postgres(reader).close();
+
+            String all = String.join("\n", log.messages());
+            for (String port : List.of("gRPC", "JDBC", "PostgreSQL", "HTTP")) {
+                String start = "failed " + port + " login from 127.0.0.1 as ";
+                assertTrue(log.has(start + "\"bob\": password authentication failed"), all);
+                assertTrue(log.has(start + "\"token of pod:ada\": the token was rejected"), all);
+            }
+            assertFalse(all.contains("guessed") || all.contains(expired.substring(expired.lastIndexOf('.'))), all);
+            assertEquals(2, all.lines().filter(line -> line.startsWith("failed PostgreSQL")).count(), all);
         }
     }
 
