@@ -9,6 +9,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.cluster.DirectoryDeployment;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.RetentionFile;
 import io.nokv.server.log.Amounts;
 import io.nokv.server.log.LogReload;
 import io.nokv.server.log.ProcessLog;
@@ -53,7 +54,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        NokvConfig config = config();
+        NokvConfig config = configWithRecordedPeriods();
         ProcessLog.configure(config.log());
         if (where.file() != null) {
             LogReload.start(where.file(), config.log(), () -> config().log());
@@ -95,6 +96,13 @@ final class ServerCommand implements Callable<Integer> {
     /** CommandFailure when it cannot be used. */
     NokvConfig config() {
         return ConfigArguments.usable(() -> options.over(where.layers()).config());
+    }
+
+    /** Without a configuration file, the last server's periods apply. Otherwise a forgotten {@code --config} would delete trash and history. */
+    NokvConfig configWithRecordedPeriods() {
+        return where.file() != null
+                ? config()
+                : ConfigArguments.usable(() -> RetentionFile.addTo(options.over(where.layers()), where.dataDirectory()).config());
     }
 
     /** Says {@code ready}, to people and to the service manager, and goes on until a signal comes or the server {@code ended} with a reason. */

@@ -136,6 +136,14 @@ public final class ConfigLayers {
         return this;
     }
 
+    /** Sets a field that no other layer has set. */
+    public ConfigLayers fallback(String origin, String field, long value) {
+        if (!values.containsKey(field)) {
+            text(field, Long.toString(value), origin, origin + ": ");
+        }
+        return this;
+    }
+
     /** What stands outside of a JSON file has no quotes and brackets. */
     private void text(String field, String text, String origin, String place) {
         Class<?> type = Schema.field(field).getType();

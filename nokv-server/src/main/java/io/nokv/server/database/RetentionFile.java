@@ -4,7 +4,11 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
+import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.server.config.ConfigLayers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +17,7 @@ import java.util.regex.Pattern;
  * The file in which a server records that it keeps history or trash for longer than the default. Without the record, a program that opens the data
  * directory with the default settings would delete them early.
  */
-final class RetentionFile {
+public final class RetentionFile {
     private static final String NAME = "nokv.retention";
     private static final Pattern CONTENT = Pattern.compile("retentionMillis=(\\d{1,18})\ntrashMillis=(\\d{1,18})\n");
     private static final System.Logger LOG = System.getLogger(RetentionFile.class.getName());
@@ -60,13 +64,27 @@ final class RetentionFile {
         Matcher recorded = CONTENT.matcher(new String(VfsIo.readAll(files, NAME), StandardCharsets.US_ASCII));
         if (!recorded.matches()) {
             throw new NokvException(FailureCode.CORRUPTION, "the file " + NAME + " in " + shown
-                    + " is damaged; start the server once to write it again, or delete it to use the default retention");
+                    + " is damaged; start the server with its configuration file to write it again, or delete it to use the default retention");
         }
         DatabaseOptions defaults = DatabaseOptions.defaults();
         return options
                 .withRetentionMillis(extend(options.transactions().retentionMillis(),
                         defaults.transactions().retentionMillis(), recorded.group(1)))
                 .withTrashMillis(extend(options.trashMillis(), defaults.trashMillis(), recorded.group(2)));
+    }
+
+    /**
+     * Adds the periods that the last server has recorded in {@code directory} to a configuration, unless that sets them.
+     *
+     * @throws NokvException CORRUPTION if the file is damaged
+     */
+    public static ConfigLayers addTo(ConfigLayers layers, Path directory) {
+        if (!Files.exists(directory.resolve(NAME))) {
+            return layers;
+        }
+        DatabaseOptions recorded = extendDefaults(new RealVfs(directory), directory.toString(), DatabaseOptions.defaults());
+        return layers.fallback(NAME, "retentionMillis", recorded.transactions().retentionMillis()).fallback(NAME,
+                "trashMillis", recorded.trashMillis());
     }
 
     private static long extend(long millis, long defaultMillis, String recorded) {

@@ -62,9 +62,15 @@ public final class SnapshotCommand implements Runnable {
     }
 
     private static long readVersion(Namespace namespace, String mount, String root, long rootInode, String version) {
-        List<Long> labelled = SnapshotInfo.labelled(namespace.snapshots(mount), version).stream()
-                .filter(s -> s.rootInode() == rootInode).map(SnapshotInfo::readVersion).toList();
-        if (labelled.isEmpty() && !version.matches("[0-9]{1,18}")) {
+        List<SnapshotInfo> own = namespace.snapshots(mount).stream().filter(s -> s.rootInode() == rootInode).toList();
+        List<Long> labelled = SnapshotInfo.labelled(own, version).stream().map(SnapshotInfo::readVersion).toList();
+        if (!labelled.isEmpty() && own.stream().map(SnapshotInfo::readVersion)
+                .anyMatch(other -> other.toString().equals(version) && !labelled.contains(other))) {
+            throw new CommandFailure(ExitCode.FAILED, version + " is both the version of one snapshot and the label of "
+                    + "another, whose version is " + labelled.getFirst() + "; specify that version to select the "
+                    + "labelled snapshot, or 0" + version + " to select the other");
+        }
+        if (labelled.isEmpty() && !version.matches("0?[0-9]{1,18}")) {
             throw new CommandFailure(ExitCode.FAILED, "SNAPSHOT_NOT_FOUND: directory " + root
                     + " has no snapshot called " + version + "; nokv snapshot list shows the snapshots");
         }

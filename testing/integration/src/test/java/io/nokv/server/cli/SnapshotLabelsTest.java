@@ -66,6 +66,15 @@ class SnapshotLabelsTest {
     }
 
     @Test
+    void aLabelThatIsAlsoAVersionRetiresNothing() throws SQLException {
+        String first = sql("SELECT read_version FROM SNAPSHOT_SUBTREE('/', label => 'first')").getFirst();
+        run("snapshot", "create", "/", "--label", first);
+        CapturedRun.of("snapshot", "retire", "/", first, "--data", directory.toString()).expect(1);
+        run("snapshot", "retire", "/", "0" + first);
+        assertEquals(List.of(first), sql("SELECT label FROM snapshots"));
+    }
+
+    @Test
     void anOmittedNumberOfAScheduleKeepsItsValue() throws SQLException {
         String list = "SELECT concat_ws(' ', hourly, daily, weekly) FROM SNAPSHOT_SCHEDULES()";
         sql("SELECT * FROM SCHEDULE_SNAPSHOTS('/', weekly => 52)");
