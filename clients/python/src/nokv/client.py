@@ -17,7 +17,7 @@ from nokv.admin import AdminCalls
 from nokv.errors import AlreadyExists, NokvError, NotADirectory, NotFound
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.journal import JournalCalls
-from nokv.model import Content, Entry, Extent, Identity, PathLike, Usage, decode, encode, enum_name, following, path_message
+from nokv.model import Content, Cursor, Entry, Extent, Identity, PathLike, Usage, decode, encode, enum_name, following, path_message
 from nokv.sessions import SessionCalls
 from nokv.steps import Condition, Step
 from nokv.trees import TreeCalls
@@ -252,4 +252,4 @@ class Client(LookupCalls, TreeCalls, AdminCalls, SessionCalls, JournalCalls):
         """Starts a watch of a directory after `cursor`, which may be any version; 0 is now. The watch follows a renamed directory."""
         return Watch(self._connection, pb.WatchSubtreeRequest(
             mount=self.mount, directory=self._inode(path), cursor=cursor, recursive=recursive,
-            progress_notify=True))
+            progress_notify=True, database_id=cursor.database_id if isinstance(cursor, Cursor) else 0))

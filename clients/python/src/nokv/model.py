@@ -235,6 +235,17 @@ class Usage:
     bytes: int
 
 
+class Cursor(int):
+    """The position of a watch, with the id of its database. Any other database, such as a restored copy, rejects it. An id of 0 is not checked."""
+
+    database_id: int
+
+    def __new__(cls, position: int, database_id: int = 0) -> Cursor:
+        cursor = super().__new__(cls, position)
+        cursor.database_id = database_id
+        return cursor
+
+
 @dataclass(frozen=True)
 class Event:
     """A change in a watched directory.
@@ -243,7 +254,7 @@ class Event:
     `other_parent` and `other_name` are the other end of a rename.
     """
 
-    cursor: int
+    cursor: Cursor
     version: int
     kind: str
     parent: int
@@ -253,6 +264,6 @@ class Event:
     other_name: str
 
     @staticmethod
-    def parse(message: pb.DirectoryEvent) -> Event:
-        return Event(message.cursor, message.version, _named(_EVENT_KINDS, message.kind), message.parent, decode(message.name),
-                     message.inode, message.other_parent, decode(message.other_name))
+    def parse(message: pb.DirectoryEvent, database_id: int = 0) -> Event:
+        return Event(Cursor(message.cursor, database_id), message.version, _named(_EVENT_KINDS, message.kind), message.parent,
+                     decode(message.name), message.inode, message.other_parent, decode(message.other_name))

@@ -12,7 +12,7 @@ from nokv._connection import Connection, as_error, backoff, is_transient
 from nokv._wire import Failure, Stream
 from nokv.errors import NokvError
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
-from nokv.model import Event
+from nokv.model import Cursor, Event
 
 _BUFFERED_EVENTS = 1024
 _CLOSE_CHECK_SECONDS = 0.2
@@ -25,12 +25,12 @@ class Watch:
     """
 
     def __init__(self, connection: Connection, request: pb.WatchSubtreeRequest) -> None:
-        self.cursor = request.cursor
+        self.cursor = Cursor(request.cursor, request.database_id)
         self._connection = connection
         self._request = request
         self._pid = os.getpid()
         # Events, cursors without an event, and finally the error that has ended the watch.
-        self._items: queue.Queue[Event | int | Exception] = queue.Queue(_BUFFERED_EVENTS)
+        self._items: queue.Queue[Event | Cursor | Exception] = queue.Queue(_BUFFERED_EVENTS)
         self._error: Exception | None = None
         self._closed = threading.Event()
         self._stream: Stream | None = None
@@ -44,12 +44,12 @@ class Watch:
                 raise NokvError("TIMEOUT", f"no server has started the watch within {connection.timeout} s") from None
             raise
 
-    def _take(self, item: Event | int | Exception) -> Event | None:
+    def _take(self, item: Event | Cursor | Exception) -> Event | None:
         if isinstance(item, Exception):
             self._error = item
             raise item
-        self.cursor = item if isinstance(item, int) else item.cursor
-        return None if isinstance(item, int) else item
+        self.cursor = item if isinstance(item, Cursor) else item.cursor
+        return None if isinstance(item, Cursor) else item
 
     def poll(self, timeout: float | None = None) -> Event | None:
         """Returns the next event, or None after `timeout` seconds or when the watch is closed."""
@@ -72,7 +72,7 @@ class Watch:
         while (event := self.poll()) is not None:
             yield event
 
-    def _offer(self, item: Event | int | Exception) -> None:
+    def _offer(self, item: Event | Cursor | Exception) -> None:
         while not self._closed.is_set():
             try:
                 self._items.put(item, timeout=_CLOSE_CHECK_SECONDS)
@@ -114,12 +114,13 @@ class Watch:
             self._closed.wait(backoff(attempts // len(self._connection.servers)))
 
     def _deliver(self, response: pb.WatchSubtreeResponse) -> None:
+        self._request.database_id = self._request.database_id or response.ready.database_id
         for message in response.events:
-            self._offer(Event.parse(message))
+            self._offer(Event.parse(message, self._request.database_id))
             self._request.cursor = message.cursor
         if response.HasField("ready") or response.HasField("progress"):
             self._request.cursor = max(self._request.cursor, response.ready.cursor, response.progress.cursor)
-            self._offer(self._request.cursor)
+            self._offer(Cursor(self._request.cursor, self._request.database_id))
 
     def close(self) -> None:
         if os.getpid() == self._pid:

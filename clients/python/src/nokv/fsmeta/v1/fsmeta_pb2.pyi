@@ -2513,20 +2513,22 @@ class WatchResponse(_message.Message):
     def __init__(self, id: _Optional[int] = ..., message: _Optional[_Union[WatchSubtreeResponse, _Mapping]] = ..., end: _Optional[_Union[PipelineError, _Mapping]] = ...) -> None: ...
 
 class WatchSubtreeRequest(_message.Message):
-    __slots__ = ["cursor", "directory", "mount", "progress_notify", "recursive", "window_events"]
+    __slots__ = ["cursor", "database_id", "directory", "mount", "progress_notify", "recursive", "window_events"]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
+    DATABASE_ID_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_NOTIFY_FIELD_NUMBER: _ClassVar[int]
     RECURSIVE_FIELD_NUMBER: _ClassVar[int]
     WINDOW_EVENTS_FIELD_NUMBER: _ClassVar[int]
     cursor: int
+    database_id: int
     directory: int
     mount: str
     progress_notify: bool
     recursive: bool
     window_events: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., cursor: _Optional[int] = ..., window_events: _Optional[int] = ..., recursive: bool = ..., progress_notify: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., cursor: _Optional[int] = ..., window_events: _Optional[int] = ..., recursive: bool = ..., progress_notify: bool = ..., database_id: _Optional[int] = ...) -> None: ...
 
 class WatchSubtreeResponse(_message.Message):
     __slots__ = ["events", "progress", "ready"]
@@ -2536,10 +2538,12 @@ class WatchSubtreeResponse(_message.Message):
         cursor: int
         def __init__(self, cursor: _Optional[int] = ...) -> None: ...
     class Ready(_message.Message):
-        __slots__ = ["cursor"]
+        __slots__ = ["cursor", "database_id"]
         CURSOR_FIELD_NUMBER: _ClassVar[int]
+        DATABASE_ID_FIELD_NUMBER: _ClassVar[int]
         cursor: int
-        def __init__(self, cursor: _Optional[int] = ...) -> None: ...
+        database_id: int
+        def __init__(self, cursor: _Optional[int] = ..., database_id: _Optional[int] = ...) -> None: ...
     EVENTS_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]

@@ -463,6 +463,34 @@ public interface Namespace extends AutoCloseable {
         long cursor();
 
         /**
+         * Returns the id of the database to which the cursors belong, or 0 for a server before release 0.5.0. It is the same for all watches of a mount,
+         * and differs in a restored copy. Save it with the cursor, for {@link #requireDatabase}.
+         */
+        default long databaseId() {
+            return 0;
+        }
+
+        /**
+         * Checks that a resumed watch continues in the database of its cursor, and returns this watch.
+         *
+         * @param expected the {@link #databaseId} of the watch that returned the cursor; 0 skips the check
+         * @throws NamespaceException WATCH_EXPIRED for another database; the watch is then closed
+         */
+        default Watch requireDatabase(long expected) {
+            try {
+                long actual = expected == 0 ? 0 : databaseId();
+                if (actual != 0 && actual != expected) {
+                    throw new NamespaceException(Reason.WATCH_EXPIRED, "the cursor belongs to database " + expected
+                            + ", but this is database " + actual + ", which may be a restored copy; list the directory again");
+                }
+                return this;
+            } catch (RuntimeException e) {
+                close();
+                throw e;
+            }
+        }
+
+        /**
          * The next event, waiting up to {@code timeoutMillis} for it; null when none came: then {@link #cursor} has moved on to where
          * nothing else happened.
          */

@@ -53,6 +53,7 @@ final class StreamWatch implements Watch {
     private final Queue<DirectoryEvent> events = new ArrayDeque<>();
     private Delivery.End end;
     private volatile long cursor;
+    private volatile long databaseId;
 
     /** Since the last message: how many lines ended, when the first did, and when the next may begin. */
     private int losses;
@@ -112,6 +113,11 @@ final class StreamWatch implements Watch {
     }
 
     @Override
+    public long databaseId() {
+        return databaseId;
+    }
+
+    @Override
     public WatchEvent next(long timeoutMillis) {
         long until = retries.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (events.isEmpty()) {
@@ -148,6 +154,8 @@ final class StreamWatch implements Watch {
                 losses = 0;
                 if (response.hasReady()) {
                     cursor = response.getReady().getCursor();
+                    // During an upgrade, the next server may send no id.
+                    databaseId = databaseId != 0 ? databaseId : response.getReady().getDatabaseId();
                 }
                 if (response.hasProgress()) {
                     cursor = response.getProgress().getCursor();
@@ -175,7 +183,7 @@ final class StreamWatch implements Watch {
         Line next = new Line();
         line = next;
         try {
-            next.sender = lines.open(request.toBuilder().setCursor(cursor).build(), MESSAGES_AHEAD, next);
+            next.sender = lines.open(request.toBuilder().setCursor(cursor).setDatabaseId(databaseId).build(), MESSAGES_AHEAD, next);
         } catch (IllegalStateException e) {
             end = new Delivery.End(next, Reason.CLOSED, "the client was closed");
             return;

@@ -41,6 +41,11 @@ final class GuardedWatch implements Watch {
     }
 
     @Override
+    public long databaseId() {
+        return watch.databaseId();
+    }
+
+    @Override
     public @Nullable WatchEvent next(long timeoutMillis) {
         for (WatchEvent event = watch.next(timeoutMillis);; event = watch.next(0)) {
             requireVisible.run();

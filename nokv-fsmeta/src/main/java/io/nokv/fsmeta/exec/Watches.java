@@ -1,13 +1,18 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Below;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeeds;
+import org.jspecify.annotations.Nullable;
 
 /** The validation and subscription of new watches. Thread-safe. */
 final class Watches {
@@ -42,14 +47,59 @@ final class Watches {
     }
 
     Watch ofDirectory(String mount, long directory, long cursor, int windowEvents) {
-        return feed.ofDirectory(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
+        return new Identified(mount, feed.ofDirectory(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
                 cursor,
-                windowEvents);
+                windowEvents));
     }
 
     Watch ofSubtree(String mount, long directory, long cursor) {
-        return feed.ofSubtree(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
-                cursor);
+        return new Identified(mount, feed.ofSubtree(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
+                cursor));
+    }
+
+    /** A subscription with the id of its database. The id is read on demand, because most embedded callers never resume. */
+    private final class Identified implements Watch {
+        /** The id is exact in JSON. */
+        private static final int ID_BITS = 52;
+
+        private final String mount;
+        private final Watch subscription;
+        private long databaseId;
+
+        Identified(String mount, Watch subscription) {
+            this.mount = mount;
+            this.subscription = subscription;
+        }
+
+        /** The last restore distinguishes a copy from its original, and the mount's registration two unrelated databases. */
+        @Override
+        public long databaseId() {
+            if (databaseId == 0) {
+                try {
+                    View view = runner.latest();
+                    long registered = Mounts.state(view, mounts.number(view, mount), mount).record().registeredAtMillis();
+                    databaseId = 1 + ((Restores.last(view).id() + registered) & ((1L << ID_BITS) - 1));
+                } catch (NokvException e) {
+                    throw NamespaceException.of(e);
+                }
+            }
+            return databaseId;
+        }
+
+        @Override
+        public long cursor() {
+            return subscription.cursor();
+        }
+
+        @Override
+        public @Nullable WatchEvent next(long timeoutMillis) {
+            return subscription.next(timeoutMillis);
+        }
+
+        @Override
+        public void close() {
+            subscription.close();
+        }
     }
 
     /** Returns the mount's number, after checking that the directory exists or existed at the cursor. */

@@ -122,11 +122,11 @@ final class WatchDelivery implements StreamRegistry.Stream {
         try (Watch watch = request.getRecursive()
                 ? server.namespace().watchSubtree(mount, request.getDirectory(), request.getCursor())
                 : server.namespace().watch(mount, request.getDirectory(), request.getCursor(), window)) {
-            subscription = watch;
+            subscription = watch.requireDatabase(request.getDatabaseId());
             // How far a resumed watch has already advanced depends on events that the user may not see.
             long from = request.getCursor() != 0 ? request.getCursor() : watch.cursor();
             outlet.send(WatchSubtreeResponse.newBuilder()
-                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from)).build());
+                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from).setDatabaseId(watch.databaseId())).build());
             while (outlet.isOpen()) {
                 if (draining) {
                     return SHUTTING_DOWN;

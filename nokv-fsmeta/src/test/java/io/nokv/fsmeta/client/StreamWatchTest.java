@@ -20,6 +20,7 @@ import io.nokv.fsmeta.grpc.Served;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** A watch over the network: in order, resumable, and never quietly incomplete. */
@@ -167,6 +168,21 @@ class StreamWatchTest {
             }
             watch.close();
             Gate.await("the last one to end", () -> subscription(3).isClosed());
+        }
+    }
+
+    @Test
+    void aWatchDoesNotGoOnInAnotherDatabase() throws Exception {
+        AtomicLong database = new AtomicLong(41);
+        namespace.answer(call -> new ListWatch((Long) call.arguments().get(2), 10, database.get()));
+        try (Served served = new Served(namespace);
+                CuttingProxy proxy = new CuttingProxy(served.server.port());
+                Watch watch = served.client(Served.options(proxy.port(), true)).watch(MOUNT, ROOT, 5, 10)) {
+            assertEquals(41, watch.requireDatabase(41).databaseId());
+            database.set(42);
+            proxy.cut();
+            assertEquals(Reason.WATCH_EXPIRED,
+                    assertThrows(NamespaceException.class, () -> watch.next(Gate.PATIENCE_MILLIS)).reason());
         }
     }
 

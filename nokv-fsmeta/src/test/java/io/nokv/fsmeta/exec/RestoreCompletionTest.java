@@ -94,6 +94,26 @@ class RestoreCompletionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aRestoreRejectsTheLaterCursorsOfTheOriginal(int nodes) {
+        try (ContentFixture c = new ContentFixture(TestStore.KV, nodes)) {
+            NamespaceUnderTest fs = c.fs;
+            long original;
+            try (Namespace.Watch watch = fs.namespace().watchSubtree(MOUNT, ROOT, 0)) {
+                original = watch.databaseId();
+            }
+            fs.crash();
+            fs.node(nodes - 1).watch(MOUNT, ROOT, 0, 1).requireDatabase(original).close();
+
+            restore(fs);
+            long later = fs.namespace().readVersion();
+            fs.namespace().watchSubtree(MOUNT, ROOT, later).requireDatabase(0).close();
+            assertEquals(Reason.WATCH_EXPIRED,
+                    NamespaceUnderTest.refusal(() -> fs.namespace().watchSubtree(MOUNT, ROOT, later).requireDatabase(original)));
+        }
+    }
+
     private static GroupFenceRecord fence(NamespaceUnderTest fs) {
         return GroupFence.read(fs.runner.latest(), 1).record();
     }

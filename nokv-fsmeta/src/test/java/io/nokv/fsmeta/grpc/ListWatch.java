@@ -11,14 +11,25 @@ import java.util.concurrent.TimeUnit;
 /** A subscription that the test feeds, with a window that overflows as the namespace promises. */
 public final class ListWatch implements Watch {
     private final int window;
+    private final long databaseId;
     private final Queue<WatchEvent> waiting = new ArrayDeque<>();
     private long cursor;
     private boolean overflown;
     private boolean closed;
 
     public ListWatch(long cursor, int window) {
+        this(cursor, window, 0);
+    }
+
+    public ListWatch(long cursor, int window, long databaseId) {
+        this.databaseId = databaseId;
         this.cursor = cursor;
         this.window = window;
+    }
+
+    @Override
+    public long databaseId() {
+        return databaseId;
     }
 
     public synchronized void offer(WatchEvent event) {

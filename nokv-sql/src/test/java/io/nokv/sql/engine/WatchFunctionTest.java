@@ -47,6 +47,16 @@ final class WatchFunctionTest {
     }
 
     @Test
+    void theCursorOfAnotherDatabaseIsRejected() {
+        long id = (Long) sql.rows("SELECT database_id FROM WATCH_DATABASE('/')").getFirst().getFirst();
+        String resume = "SELECT event FROM WATCH_SUBTREE('/', ?, database_id => ?)";
+        assertEquals(List.of("PROGRESS"), sql.lines(resume, cursor, id));
+        assertEquals("NSWEX", sql.state(resume, cursor, id + 1));
+        assertEquals(List.of("PROGRESS"), sql.lines(
+                "SELECT w.event FROM WATCH_DATABASE('/') d, LATERAL WATCH_SUBTREE('/', database_id => d.database_id) w"));
+    }
+
+    @Test
     void eachEventIsToldOnce() {
         long directory = sql.fs.mkdir(ROOT, "d");
         sql.fs.file(directory, "a");

@@ -84,6 +84,7 @@ public final class FunctionScans {
                             Source.of(List.of(x.once(this, call.constant, () -> StorageFunctions.set(x, a)))));
                     case WATCH_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             WatchScan.open(x, a));
+                    case WATCH_DATABASE -> new Located("", Source.of(List.of(WatchScan.databaseId(x, a))));
                     case CHANGES_AFTER ->
                         new Located(x.mount(), ChangeScan.asRows(Source.of(x.view().journals().scan(x.mount(),
                                 JournalQuery.afterVersion(number(a[0], "version")), x::tickOfWait))));

@@ -27,7 +27,7 @@ final class WatchScan implements Source {
         this.waitsLeft = seconds * 1_000 / WAIT_MILLIS;
     }
 
-    /** @param a path, cursor, timeout */
+    /** @param a path, cursor, timeout, database_id */
     static WatchScan open(Execution x, Object[] a) {
         long seconds = a[2] == null ? 0 : Values.whole(a[2]);
         if (seconds < 0 || seconds > MOST_SECONDS) {
@@ -37,7 +37,17 @@ final class WatchScan implements Source {
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
         long directory = path.directory(x.view()).inode();
         long cursor = a[1] == null ? 0 : Values.whole(a[1]);
-        return new WatchScan(x, x.namespace().watchSubtree(path.mount(), directory, cursor), seconds);
+        long databaseId = a[3] == null ? 0 : Values.whole(a[3]);
+        return new WatchScan(x, x.namespace().watchSubtree(path.mount(), directory, cursor).requireDatabase(databaseId),
+                seconds);
+    }
+
+    /** Implements WATCH_DATABASE, whose argument is a path. */
+    static long databaseId(Execution x, Object[] a) {
+        NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
+        try (Watch watch = x.namespace().watch(path.mount(), path.directory(x.view()).inode(), 0, 1)) {
+            return watch.databaseId();
+        }
     }
 
     @Override

@@ -204,7 +204,7 @@ final class LeafLowering {
             case CLAIM_CHANGES -> 16;
             case STORES, TRANSACTION_LOCKS -> 4;
             case ROOT_EVENTS -> 1_000;
-            case MOUNT_STORAGE, SET_MOUNT_STORAGE -> 1;
+            case MOUNT_STORAGE, SET_MOUNT_STORAGE, WATCH_DATABASE -> 1;
             case USERS, ACCESS_KEYS, NODES, REGIONS, GENERATE_SERIES -> 16;
             case SNAPSHOT_SCHEDULES -> 4;
             case SNAPSHOT_SUBTREE, SCHEDULE_SNAPSHOTS, RETIRE_SNAPSHOT, RESTORE_SUBTREE, CLONE_SUBTREE -> 1;

@@ -118,6 +118,7 @@ final class UserCalls {
                     List.of("SELECT * FROM RESTORE_SUBTREE(:directoryPath, :past, missing_files => 'RECREATE')")),
             entry("clone_subtree", List.of("SELECT * FROM CLONE_SUBTREE(:directoryPath, :newPath, :past)")),
             entry("watch_subtree", List.of("SELECT * FROM WATCH_SUBTREE(:directoryPath, :past)")),
+            entry("watch_database", List.of("SELECT * FROM WATCH_DATABASE(:directoryPath)")),
             entry("generate_series", List.of("SELECT * FROM GENERATE_SERIES(1, :small)")),
             entry("path_of", List.of("SELECT PATH_OF(:mount, :inode)", "SELECT PATH_OF(:mount, :directory)")),
             entry("inode_of", List.of("SELECT INODE_OF(:path)")),
