@@ -102,7 +102,8 @@ final class ServerCommand implements Callable<Integer> {
     NokvConfig configWithRecordedPeriods() {
         return where.file() != null
                 ? config()
-                : ConfigArguments.usable(() -> RetentionFile.addTo(options.over(where.layers()), where.dataDirectory()).config());
+                : ConfigArguments.usable(
+                        () -> RetentionFile.addTo(options.over(where.layers()), where.dataDirectory()).config());
     }
 
     /** Says {@code ready}, to people and to the service manager, and goes on until a signal comes or the server {@code ended} with a reason. */

@@ -481,7 +481,8 @@ public interface Namespace extends AutoCloseable {
                 long actual = expected == 0 ? 0 : databaseId();
                 if (actual != 0 && actual != expected) {
                     throw new NamespaceException(Reason.WATCH_EXPIRED, "the cursor belongs to database " + expected
-                            + ", but this is database " + actual + ", which may be a restored copy; list the directory again");
+                            + ", but this is database " + actual
+                            + ", which may be a restored copy; list the directory again");
                 }
                 return this;
             } catch (RuntimeException e) {

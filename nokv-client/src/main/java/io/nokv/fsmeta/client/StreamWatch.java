@@ -183,7 +183,8 @@ final class StreamWatch implements Watch {
         Line next = new Line();
         line = next;
         try {
-            next.sender = lines.open(request.toBuilder().setCursor(cursor).setDatabaseId(databaseId).build(), MESSAGES_AHEAD, next);
+            next.sender = lines.open(request.toBuilder().setCursor(cursor).setDatabaseId(databaseId).build(),
+                    MESSAGES_AHEAD, next);
         } catch (IllegalStateException e) {
             end = new Delivery.End(next, Reason.CLOSED, "the client was closed");
             return;

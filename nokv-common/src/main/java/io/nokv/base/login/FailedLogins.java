@@ -47,7 +47,8 @@ public final class FailedLogins {
         if (earlier >= 0) {
             // The address comes before the client's own text, so a tool that blocks addresses cannot be misled.
             LOG.log(System.Logger.Level.WARNING,
-                    "failed " + port + " login from " + address + " as \"" + printable(user, MAX_USER_CHARS).replace('"', '?')
+                    "failed " + port + " login from " + address + " as \""
+                            + printable(user, MAX_USER_CHARS).replace('"', '?')
                             + "\": " + printable(reason, MAX_REASON_CHARS)
                             + (earlier == 0 ? "" : " (" + earlier + " earlier failures were not logged)"));
         }
@@ -71,6 +72,7 @@ public final class FailedLogins {
     }
 
     private static String printable(String text, int limit) {
-        return (text.length() <= limit ? text : text.substring(0, limit) + "...").replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+        return (text.length() <= limit ? text : text.substring(0, limit) + "...").replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]",
+                "?");
     }
 }

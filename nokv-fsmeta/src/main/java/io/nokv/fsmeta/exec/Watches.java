@@ -47,14 +47,16 @@ final class Watches {
     }
 
     Watch ofDirectory(String mount, long directory, long cursor, int windowEvents) {
-        return new Identified(mount, feed.ofDirectory(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
-                cursor,
-                windowEvents));
+        return new Identified(mount,
+                feed.ofDirectory(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
+                        cursor,
+                        windowEvents));
     }
 
     Watch ofSubtree(String mount, long directory, long cursor) {
-        return new Identified(mount, feed.ofSubtree(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
-                cursor));
+        return new Identified(mount,
+                feed.ofSubtree(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
+                        cursor));
     }
 
     /** A subscription with the id of its database. The id is read on demand, because most embedded callers never resume. */
@@ -77,7 +79,8 @@ final class Watches {
             if (databaseId == 0) {
                 try {
                     View view = runner.latest();
-                    long registered = Mounts.state(view, mounts.number(view, mount), mount).record().registeredAtMillis();
+                    long registered = Mounts.state(view, mounts.number(view, mount), mount).record()
+                            .registeredAtMillis();
                     databaseId = 1 + ((Restores.last(view).id() + registered) & ((1L << ID_BITS) - 1));
                 } catch (NokvException e) {
                     throw NamespaceException.of(e);

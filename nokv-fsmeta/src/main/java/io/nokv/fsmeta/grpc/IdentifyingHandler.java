@@ -85,7 +85,7 @@ final class IdentifyingHandler<Q, R> implements ServerCallHandler<Q, R> {
         SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         boolean local = from instanceof InetSocketAddress peer && peer.getAddress().isLoopbackAddress();
         return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls), headers.get(AUTHORIZATION),
- FailedLogins.addressOf(from));
+                FailedLogins.addressOf(from));
     }
 
     /** Keeps what is told of a call until it is known whose it is. */

@@ -126,7 +126,8 @@ final class WatchDelivery implements StreamRegistry.Stream {
             // How far a resumed watch has already advanced depends on events that the user may not see.
             long from = request.getCursor() != 0 ? request.getCursor() : watch.cursor();
             outlet.send(WatchSubtreeResponse.newBuilder()
-                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from).setDatabaseId(watch.databaseId())).build());
+                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from).setDatabaseId(watch.databaseId()))
+                    .build());
             while (outlet.isOpen()) {
                 if (draining) {
                     return SHUTTING_DOWN;

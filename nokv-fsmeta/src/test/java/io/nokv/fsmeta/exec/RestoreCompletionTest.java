@@ -110,7 +110,8 @@ class RestoreCompletionTest {
             long later = fs.namespace().readVersion();
             fs.namespace().watchSubtree(MOUNT, ROOT, later).requireDatabase(0).close();
             assertEquals(Reason.WATCH_EXPIRED,
-                    NamespaceUnderTest.refusal(() -> fs.namespace().watchSubtree(MOUNT, ROOT, later).requireDatabase(original)));
+                    NamespaceUnderTest
+                            .refusal(() -> fs.namespace().watchSubtree(MOUNT, ROOT, later).requireDatabase(original)));
         }
     }
 

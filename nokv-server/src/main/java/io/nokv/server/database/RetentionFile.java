@@ -82,7 +82,8 @@ public final class RetentionFile {
         if (!Files.exists(directory.resolve(NAME))) {
             return layers;
         }
-        DatabaseOptions recorded = extendDefaults(new RealVfs(directory), directory.toString(), DatabaseOptions.defaults());
+        DatabaseOptions recorded = extendDefaults(new RealVfs(directory), directory.toString(),
+                DatabaseOptions.defaults());
         return layers.fallback(NAME, "retentionMillis", recorded.transactions().retentionMillis()).fallback(NAME,
                 "trashMillis", recorded.trashMillis());
     }

@@ -216,7 +216,8 @@ public final class OperatorEndpoint implements AutoCloseable {
         SSLSession session = exchange instanceof HttpsExchange encrypted ? encrypted.getSSLSession() : null;
         return new Caller(session != null || exchange.getRemoteAddress().getAddress().isLoopbackAddress(),
                 session != null && tls.isKnown() != null && tls.isKnown().test(session) ? CommonName.of(session) : null,
-                exchange.getRequestHeaders().getFirst("Authorization"), FailedLogins.addressOf(exchange.getRemoteAddress()));
+                exchange.getRequestHeaders().getFirst("Authorization"),
+                FailedLogins.addressOf(exchange.getRemoteAddress()));
     }
 
     /** Whether the site that a browser shows is another one, where nobody is asked for a password. With TLS no certificate names that site. */

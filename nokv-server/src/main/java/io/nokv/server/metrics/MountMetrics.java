@@ -66,8 +66,9 @@ public final class MountMetrics {
                 all.stream().filter(used -> used.quota.limitInodes() > 0).toList(), Quota::limitInodes);
         sources.write(out, System.currentTimeMillis());
         out.metric("nokv_snapshot_schedule_paused", "gauge", "1 if a snapshot schedule takes no snapshots.");
-        schedules.forEach((mount, ofMount) -> ofMount.forEach(schedule -> out.sample(schedule.problem().isEmpty() ? 0 : 1,
-                "mount", mount, "directory", String.valueOf(schedule.rootInode()))));
+        schedules.forEach(
+                (mount, ofMount) -> ofMount.forEach(schedule -> out.sample(schedule.problem().isEmpty() ? 0 : 1,
+                        "mount", mount, "directory", String.valueOf(schedule.rootInode()))));
         out.metric("nokv_journal_used_bytes", "gauge", "Size of a mount's journal. Absent if it has none.");
         journals.forEach((mount, journal) -> out.sample(journal.bytes(), "mount", mount));
         addConsumers(out, "nokv_consumer_lag_seconds", "Age of a consumer's oldest unfinished change.", consumers,

@@ -116,7 +116,8 @@ public final class ClientServers {
     }
 
     private Authenticator logged(String port, Authenticator authenticator, boolean logsCertificates) {
-        return new LoggedLogins(authenticator, new FailedLogins(port, database.ports().clock()::monotonicNanos), logsCertificates);
+        return new LoggedLogins(authenticator, new FailedLogins(port, database.ports().clock()::monotonicNanos),
+                logsCertificates);
     }
 
     private void listen(SqlEngine ofClients, NokvConfig config, ServerTls tls) {
@@ -146,7 +147,8 @@ public final class ClientServers {
                 metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
         SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
         consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler(), database::store);
-        jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logged("JDBC", logins, true), database.ports().clock(),
+        jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logged("JDBC", logins, true),
+                database.ports().clock(),
                 database.ports().scheduler());
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
                 .withLimits(config.jdbc().maxRequestBytes(), config.jdbc().statementTimeoutMillis())
@@ -155,7 +157,8 @@ public final class ClientServers {
                 .withSettings(config.postgres().sessionDefaults(config.jdbc()));
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
-                        logged("PostgreSQL", logins, false), jdbc.limits(), database.ports().scheduler(), database.ports().clock()));
+                        logged("PostgreSQL", logins, false), jdbc.limits(), database.ports().scheduler(),
+                        database.ports().clock()));
         if (config.avatica().port() != null) {
             avatica = AvaticaListener.start(config, tls, new BlockingRequests(jdbc), database.namespace().users());
         }

@@ -141,9 +141,11 @@ public enum TableFunction {
             List.of(List.of("path", "to_path", "version")), List.of("version"),
             List.of(bigint("inode", "Inode number of the copied directory", (_, s) -> (Long) s))),
     /** Source rows: {@link Long}. */
-    WATCH_DATABASE("WATCH_DATABASE(path)", "Returns the id of the database to which the cursors of a directory's watches belong",
+    WATCH_DATABASE("WATCH_DATABASE(path)",
+            "Returns the id of the database to which the cursors of a directory's watches belong",
             false, List.of(Parameter.text("path")), List.of(List.of("path")), List.of(),
-            List.of(bigint("database_id", "Id to save with a cursor; a restored copy has another one", (_, s) -> (Long) s))),
+            List.of(bigint("database_id", "Id to save with a cursor; a restored copy has another one",
+                    (_, s) -> (Long) s))),
     /** Source rows: {@link WatchRow}. */
     WATCH_SUBTREE("WATCH_SUBTREE(path [, cursor] [, timeout] [, database_id => id])",
             "Returns the change events of a directory tree after cursor, or from now on, waiting"
@@ -151,7 +153,7 @@ public enum TableFunction {
                     + " the next call",
             false,
             List.of(Parameter.text("path"), Parameter.number("cursor"), Parameter.number("timeout"),
- Parameter.number("database_id")),
+                    Parameter.number("database_id")),
             List.of(List.of("path", "cursor", "timeout")), List.of("cursor", "timeout", "database_id"),
             List.of(bigint("cursor", "Position of the event; pass it to a later call to resume after this row",
                     (_, s) -> ((WatchRow) s).cursor()),

@@ -260,7 +260,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         boolean local = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress().isLoopbackAddress();
         return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls.engine().getSession()), null,
- FailedLogins.addressOf(ctx.channel().remoteAddress()));
+                FailedLogins.addressOf(ctx.channel().remoteAddress()));
     }
 
     // ---- the queue --------------------------------------------------------------------------------------------

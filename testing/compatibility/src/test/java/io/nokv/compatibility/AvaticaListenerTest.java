@@ -149,7 +149,8 @@ class AvaticaListenerTest {
         try (CapturedLog log = new CapturedLog(FailedLogins.LOGGER)) {
             Exception failure = assertThrows(Exception.class, () -> connect(url, user, password).close());
             assertTrue(failure.toString().contains("HTTP/" + status), failure.toString());
-            Await.until("the failure is logged", () -> log.has("failed Avatica login from 127.0.0.1 as \"" + user + "\""));
+            Await.until("the failure is logged",
+                    () -> log.has("failed Avatica login from 127.0.0.1 as \"" + user + "\""));
         }
     }
 

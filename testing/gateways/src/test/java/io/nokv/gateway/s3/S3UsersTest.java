@@ -271,7 +271,9 @@ class S3UsersTest {
         }
         try (CapturedLog log = new CapturedLog(FailedLogins.LOGGER)) {
             fails("SignatureDoesNotMatch", () -> client(new SecuredServer.Key(key.id(), stored)).listBuckets());
-            assertTrue(log.messages().contains("failed S3 login from 127.0.0.1 as \"" + key.id() + "\": the signature is wrong"),
+            assertTrue(
+                    log.messages()
+                            .contains("failed S3 login from 127.0.0.1 as \"" + key.id() + "\": the signature is wrong"),
                     log.messages().toString());
         }
 

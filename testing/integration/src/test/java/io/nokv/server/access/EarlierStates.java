@@ -46,8 +46,9 @@ final class EarlierStates {
                 a -> UserCalls.rpc("SnapshotDiff", SnapshotDiffRequest.newBuilder().setMount(a.round.mount)
                         .setDirectory(a.round.pub()).setFromVersion(a.round.beforeCrossing).build())));
         for (String page : List.of("diff", "trash")) {
-            kinds.add(new Kind("console " + page + " of a crossing", 1, a -> UserCalls.http("GET", "/console/api/" + page
-                    + "?mount=" + a.round.mount + "&path=/top/pub&since=" + a.round.beforeCrossing)));
+            kinds.add(
+                    new Kind("console " + page + " of a crossing", 1, a -> UserCalls.http("GET", "/console/api/" + page
+                            + "?mount=" + a.round.mount + "&path=/top/pub&since=" + a.round.beforeCrossing)));
         }
         return List.copyOf(kinds);
     }

@@ -131,15 +131,15 @@ class NonInterferenceTest {
                 }
                 next.add(nextKind(random));
                 for (Kind kind : next) {
-                Call call = kind.next().apply(new Arguments(random, round, round.granted()));
-                try {
-                    compare(twins, round, kind, call, List.of(first, second));
-                } catch (AssertionError e) {
-                    throw new AssertionError(
-                            round.profile + " " + round.user + ", step " + step + ", " + kind.name() + ": "
-                                    + call.description() + "\n" + e.getMessage(),
-                            e);
-                }
+                    Call call = kind.next().apply(new Arguments(random, round, round.granted()));
+                    try {
+                        compare(twins, round, kind, call, List.of(first, second));
+                    } catch (AssertionError e) {
+                        throw new AssertionError(
+                                round.profile + " " + round.user + ", step " + step + ", " + kind.name() + ": "
+                                        + call.description() + "\n" + e.getMessage(),
+                                e);
+                    }
                 }
             }
         }

@@ -383,7 +383,8 @@ final class TwinRound {
         }
         String name = "n" + serial++;
         List<Crossing> crossings = IntStream.range(0, 2)
-                .mapToObj(side -> new Crossing(plan, mount, pub(), at.get("in"), name, SECRET + variant(side))).toList();
+                .mapToObj(side -> new Crossing(plan, mount, pub(), at.get("in"), name, SECRET + variant(side)))
+                .toList();
         if (!succeedsInBoth((side, admin) -> crossings.get(side).prepare(admin))) {
             return false;
         }

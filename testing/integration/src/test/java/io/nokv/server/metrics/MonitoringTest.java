@@ -131,8 +131,9 @@ class MonitoringTest {
 
     @Test
     void aPausedSnapshotScheduleIsShown() throws Exception {
-        assertEquals(List.of(0.0, 1.0), metrics("").lines().filter(line -> line.startsWith("nokv_snapshot_schedule_paused{"))
-                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))).toList());
+        assertEquals(List.of(0.0, 1.0),
+                metrics("").lines().filter(line -> line.startsWith("nokv_snapshot_schedule_paused{"))
+                        .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))).toList());
     }
 
     /** One type and one help for each, all samples together; counters end in _total, times are seconds. */

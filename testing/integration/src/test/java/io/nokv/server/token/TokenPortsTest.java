@@ -203,8 +203,10 @@ class TokenPortsTest {
     void everyPortLogsFailedLoginsWithoutTheirSecrets() throws Exception {
         try (CapturedLog log = new CapturedLog(FailedLogins.LOGGER);
                 HttpClient http = HttpClient.newBuilder().sslContext(TLS.http()).build()) {
-            NamespaceClientOptions grpc = NamespaceClientOptions.of(server.grpcAddress(), 1).withCredentials(TLS.grpc());
-            for (NamespaceClientOptions options : List.of(grpc.withLogin("bob", "guessed"), grpc.withTokenFile(file(expired)))) {
+            NamespaceClientOptions grpc = NamespaceClientOptions.of(server.grpcAddress(), 1)
+                    .withCredentials(TLS.grpc());
+            for (NamespaceClientOptions options : List.of(grpc.withLogin("bob", "guessed"),
+                    grpc.withTokenFile(file(expired)))) {
                 try (NamespaceClient client = NamespaceClient.connect(options)) {
                     assertThrows(NamespaceException.class, client::mounts);
                 }
@@ -216,9 +218,11 @@ class TokenPortsTest {
             }
             assertThrows(SQLException.class, () -> jdbc(file(expired)));
             assertThrows(SQLException.class, () -> postgres(expired));
-            get(http, "/debug/vars?names=true", "Basic " + Base64.getEncoder().encodeToString("bob:guessed".getBytes(UTF_8)));
+            get(http, "/debug/vars?names=true",
+                    "Basic " + Base64.getEncoder().encodeToString("bob:guessed".getBytes(UTF_8)));
             get(http, "/console/api/overview", "Bearer " + expired);
-            get(http, "/console/api/overview", "Basic " + Base64.getEncoder().encodeToString("guessed".getBytes(UTF_8)));
+            get(http, "/console/api/overview",
+                    "Basic " + Base64.getEncoder().encodeToString("guessed".getBytes(UTF_8)));
             postgres(reader).close();
 
             String all = String.join("\n", log.messages());
