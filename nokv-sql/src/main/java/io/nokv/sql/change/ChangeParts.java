@@ -48,12 +48,12 @@ public final class ChangeParts implements AutoCloseable {
      */
     public TempSchema run(List<ChangePart> parts) {
         if (parts.stream().anyMatch(ChangePart::changesNamespace)) {
-            NamespaceTxn txn = (NamespaceTxn) execution.view();
+            NamespaceTxn txn = (NamespaceTxn) execution.views().current();
             try (NamespaceView before = txn.frozenView()) {
-                execution.readFrom(before);
+                execution.views().readFrom(before);
                 parts.forEach(part -> run(part, txn));
             } finally {
-                execution.readFrom(txn);
+                execution.views().readFrom(txn);
             }
         } else {
             parts.forEach(part -> run(part, null));

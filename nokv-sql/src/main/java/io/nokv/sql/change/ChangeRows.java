@@ -69,7 +69,7 @@ final class ChangeRows {
 
     /** Returns the view that the query has read. */
     NamespaceView view() {
-        return execution.tables(null);
+        return execution.views().tables(null, execution);
     }
 
     SelectedPaths paths() {

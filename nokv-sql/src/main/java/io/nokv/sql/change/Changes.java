@@ -51,11 +51,11 @@ public final class Changes {
     static Done apply(Change change, Operator query, @Nullable Operator returning, Execution execution,
             NamespaceTxn txn,
             Clock clock, @Nullable AffectedRows affected) {
-        NamespaceView before = execution.view();
+        NamespaceView before = execution.views().current();
         try (StatementRows all = new StatementRows(execution);
                 ReturnedRows returned = new ReturnedRows(returning, execution)) {
             read(change, query, execution, all, affected);
-            execution.readFrom(txn);
+            execution.views().readFrom(txn);
             if (change.joined() || change.verb() == Change.Verb.MERGE) {
                 returned.readJoinedColumnsWith(number -> change.joinedColumns(Arrays.asList(all.get(number))));
             }
@@ -67,7 +67,7 @@ public final class Changes {
             });
             return new Done(count, returned.finish());
         } finally {
-            execution.readFrom(before);
+            execution.views().readFrom(before);
         }
     }
 

@@ -69,7 +69,7 @@ final class ReturnedRows implements AutoCloseable {
 
     /** Adds a row of the result. The memory for sending it is reserved before the commit, because the response must not fail afterwards. */
     void addResult(Object[] row) {
-        execution.stateOf(ReturnedRows.class, execution.rowMemory()::newSlot)
+        execution.memos().stateOf(ReturnedRows.class, execution.rowMemory()::newSlot)
                 .growTo(RowMemory.ENCODING_COPIES * MemoryBudget.weight(row));
         rows.add(row);
     }

@@ -39,7 +39,7 @@ final class SourceFunctions {
                 .requests().last();
         return CallContext.current().withMaxStalenessMillis(0).call(() -> {
             while (true) {
-                x.sleep(POLL_NANOS);
+                x.cancellation().sleep(POLL_NANOS);
                 Source source = x.namespace().sources().list(at.mount, 0).stream()
                         .filter(each -> each.directory() == at.directory && each.requests().last() >= request)
                         .findFirst().orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND,
@@ -65,8 +65,8 @@ final class SourceFunctions {
             throw SqlState.INVALID_TRANSACTION_STATE.failure(
                     "cannot use a source during a parallel scan; set max_parallel_workers_per_gather to 0");
         }
-        String mount = x.mountOf(path);
-        Long directory = x.inodeOf(mount, path, x.view().version());
+        String mount = x.paths().mountOf(path);
+        Long directory = x.paths().inodeOf(mount, path, x.views().current().version());
         if (directory == null) {
             throw new NamespaceException(Reason.NOT_FOUND, "there is no directory " + path);
         }

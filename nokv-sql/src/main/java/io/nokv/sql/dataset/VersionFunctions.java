@@ -82,7 +82,7 @@ public final class VersionFunctions {
             return frame.versionAsOf(time);
         }
         Execution x = (Execution) frame;
-        return x.<Map<Request, Long>>stateOf(Request.class, HashMap::new).computeIfAbsent(
+        return x.memos().<Map<Request, Long>>stateOf(Request.class, HashMap::new).computeIfAbsent(
                 new Request((String) arguments[0], arguments.length > 1 ? (String) arguments[1] : null),
                 request -> new VersionNames(x.namespace(), x.mount(), x.zone(), x::versionAsOf).resolve(request.text,
                         request.place));
@@ -93,14 +93,15 @@ public final class VersionFunctions {
             throw SqlState.VERSION_TOO_OLD.failure("version " + version + " is too old to be read"
                     + "; specify a version within the retention period, or that of a snapshot");
         }
-        return -(version == 0 ? x.view().version() : version);
+        return -(version == 0 ? x.views().current().version() : version);
     }
 
     private static @Nullable Object expiry(Object[] key, Frame frame) {
         Execution x = (Execution) frame;
-        return x.<Map<Object, Map<List<Long>, Long>>>stateOf(SnapshotInfo.class, HashMap::new)
+        return x.memos().<Map<Object, Map<List<Long>, Long>>>stateOf(SnapshotInfo.class, HashMap::new)
                 .computeIfAbsent(key[0],
-                        mount -> x.view().snapshots((String) mount).stream().filter(each -> each.expiresAtMillis() != 0)
+                        mount -> x.views().current().snapshots((String) mount).stream()
+                                .filter(each -> each.expiresAtMillis() != 0)
                                 .collect(Collectors.toMap(each -> List.of(each.rootInode(), each.readVersion()),
                                         SnapshotInfo::expiresAtMillis)))
                 .get(List.of(Values.whole(key[1]), Values.whole(key[2])));

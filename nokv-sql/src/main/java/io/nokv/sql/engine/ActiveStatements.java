@@ -28,7 +28,7 @@ final class ActiveStatements {
     Execution started(long statementId, Execution execution) {
         running.put(statementId, execution);
         if (ending) {
-            execution.cancel();
+            execution.cancellation().cancel();
         }
         return execution;
     }
@@ -76,14 +76,14 @@ final class ActiveStatements {
         if (execution == null) {
             return false;
         }
-        execution.cancel();
+        execution.cancellation().cancel();
         return true;
     }
 
     /** Cancels all present and future statements. */
     void cancelAll() {
         ending = true;
-        running.values().forEach(Execution::cancel);
+        running.values().forEach(execution -> execution.cancellation().cancel());
     }
 
     boolean isEnding() {

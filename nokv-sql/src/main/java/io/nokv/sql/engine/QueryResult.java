@@ -67,7 +67,7 @@ final class QueryResult implements SqlResult {
             throw SqlState.INVALID_CURSOR_STATE
                     .failure("the result was closed before its last row; run the query again");
         }
-        execution.goOn();
+        execution.cancellation().resumeTimer();
         try {
             Object[] row = buffered == null ? cursor.next() : buffered.poll();
             if (row == null) {
@@ -90,11 +90,11 @@ final class QueryResult implements SqlResult {
 
     @Override
     public void pause() {
-        execution.pause();
+        execution.cancellation().pauseTimer();
         if (!closed) {
             execution.rowMemory().shrink();
             if (paused == null) {
-                paused = execution.newSessionReservation();
+                paused = execution.memory().newSessionReservation();
                 long parameterBytes = execution.parameterBytes();
                 if (isOfChange) {
                     // The change may have committed, so its result must not fail. It scans nothing any more.
@@ -112,8 +112,8 @@ final class QueryResult implements SqlResult {
             return;
         }
         ArrayDeque<Object[]> rest = new ArrayDeque<>();
-        kept = execution.furtherBudget();
-        execution.goOn();
+        kept = execution.memory().newBudget();
+        execution.cancellation().resumeTimer();
         try {
             while (rest.size() < rowsLeft) {
                 Object[] row = cursor.next();

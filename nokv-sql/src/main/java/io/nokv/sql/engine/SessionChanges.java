@@ -163,7 +163,7 @@ final class SessionChanges {
                     run.plan().parts().getFirst().returning(), execution, into, ports.clock());
             try {
                 if (commits) {
-                    into.prepare(execution::tickOfWait);
+                    into.prepare(execution.cancellation()::tickOfWait);
                 }
                 return done;
             } catch (RuntimeException | Error e) {
@@ -271,7 +271,7 @@ final class SessionChanges {
                     try (ChangeParts running = new ChangeParts(execution, base, ports.clock())) {
                         written.set(running.run(parts));
                         if (commits) {
-                            ((NamespaceTxn) view).prepare(execution::tickOfWait);
+                            ((NamespaceTxn) view).prepare(execution.cancellation()::tickOfWait);
                         }
                         return running.takeResult();
                     }

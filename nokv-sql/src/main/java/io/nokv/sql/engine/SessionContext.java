@@ -91,7 +91,7 @@ final class SessionContext {
             SelectedPaths.track(execution, txn);
         }
         if (run.plan().locks() || transaction.holdsRowLocks()) {
-            execution.expectShort(shortAttempt);
+            execution.cancellation().expectShort(shortAttempt);
         }
         return active.started(run.statementId(), execution);
     }

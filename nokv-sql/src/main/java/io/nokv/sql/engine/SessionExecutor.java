@@ -250,7 +250,8 @@ final class SessionExecutor implements SqlExecutor {
         try (NamespaceView view = namespace.view(0)) {
             Execution execution = context.start(statementId, timeoutMillis, view);
             try {
-                IndexChanges.apply(statement, namespace, mount(), engine.ports().scheduler(), execution::tickOfWait);
+                IndexChanges.apply(statement, namespace, mount(), engine.ports().scheduler(),
+                        execution.cancellation()::tickOfWait);
             } finally {
                 active.ended(statementId, execution);
             }

@@ -112,7 +112,7 @@ public final class Division<T> implements AutoCloseable {
     public void close() {
         if (!finished) {
             next.set(parts.size());
-            x.cancelParts(helped::await);
+            x.cancellation().cancelParts(helped::await);
         }
     }
 }

@@ -108,7 +108,7 @@ public final class MeasuredOperator implements StreamingOperator {
 
     /** Reads all rows of a measured plan. */
     public static void run(Operator plan, Execution execution) {
-        Running running = execution.stateOf(Running.class, Running::new);
+        Running running = execution.memos().stateOf(Running.class, Running::new);
         ReadMeter.within((region, bytes, isFragment) -> running.counts.read(region, bytes, isFragment), () -> {
             try (Cursor rows = plan.open(execution)) {
                 while (rows.next() != null) {
@@ -120,7 +120,7 @@ public final class MeasuredOperator implements StreamingOperator {
 
     /** Adds an access path to the counts of the innermost running operator, if the execution is measured. */
     static void record(AccessPath path, Execution execution) {
-        Running running = execution.stateOf(Running.class, () -> null);
+        Running running = execution.memos().stateOf(Running.class, () -> null);
         if (running != null) {
             running.counts.used(path);
         }
@@ -132,7 +132,7 @@ public final class MeasuredOperator implements StreamingOperator {
     }
 
     public Counts counts(Execution execution) {
-        return execution.stateOf(this, Counts::new);
+        return execution.memos().stateOf(this, Counts::new);
     }
 
     @Override
@@ -159,7 +159,7 @@ public final class MeasuredOperator implements StreamingOperator {
         Meter(Execution execution) {
             this.execution = execution;
             this.counts = counts(execution);
-            this.running = execution.stateOf(Running.class, Running::new);
+            this.running = execution.memos().stateOf(Running.class, Running::new);
             counts.opened();
         }
 

@@ -29,11 +29,11 @@ public final class SelectedPaths {
 
     /** Makes an execution record its paths in {@code txn}. Call it before the execution starts. */
     public static void track(Execution execution, NamespaceTxn txn) {
-        execution.stateOf(SelectedPaths.class, () -> new SelectedPaths(txn));
+        execution.memos().stateOf(SelectedPaths.class, () -> new SelectedPaths(txn));
     }
 
     public static SelectedPaths of(Execution execution) {
-        return execution.stateOf(SelectedPaths.class, () -> NONE);
+        return execution.memos().stateOf(SelectedPaths.class, () -> NONE);
     }
 
     /** Records the paths of inodes. For an entry, pass its directory. */

@@ -44,20 +44,7 @@ public interface Frame {
 
     ObjectNames objectNames();
 
-    /** Returns a path of the inode at the version, or null if it has none. */
-    String pathOf(String mount, long inode, long version);
-
-    /** Returns a content column of an inode at the version as text, or null if it has no value. */
-    String contentOf(String mount, long inode, String column, long version);
-
-    /** Returns the number of mounts that the user can see. */
-    int mountCount();
-
-    /** The mount that the path names, else {@link #mount()}. */
-    String mountOf(String path);
-
-    /** Returns the inode of the path at the version, or null. A path that names no mount is resolved in {@code mount}. */
-    Long inodeOf(String mount, String path, long version);
+    PathFunctions paths();
 
     /** Returns the version that FOR SYSTEM_TIME AS OF reads for this time. It is stable within the statement. */
     long versionAsOf(long millis);

@@ -28,7 +28,7 @@ final class NamespaceFunctions {
         functions.accept("NOKV_INODE_BESIDE", (_, a) -> (row, frame) -> inodeIn(a, ForeignPath.UNEQUAL, row, frame));
         functions.accept("NOKV_INODE_FOR", (_, a) -> (row, frame) -> inodeIn(a, ForeignPath.FAIL, row, frame));
         functions.accept("NOKV_MOUNT_OF", (_, a) -> (row, frame) -> a[0].eval(row, frame) instanceof String path
-                ? frame.mountOf(path)
+                ? frame.paths().mountOf(path)
                 : null);
         functions.accept("NOKV_PATH_IN", (_, a) -> (row, frame) -> qualified(a, row, frame));
         functions.accept("NOKV_SAME_MOUNT", (_, a) -> (row, frame) -> sameMount(a, row, frame));
@@ -36,7 +36,7 @@ final class NamespaceFunctions {
                 ? (Object) frame.versionAsOf(millis)
                 : null);
         functions.accept("NOKV_ONLY_MOUNT", (_, a) -> (row, frame) -> {
-            if (frame.mountCount() > 1) {
+            if (frame.paths().mountCount() > 1) {
                 throw SqlState.NOT_SUPPORTED.failure((String) a[0].eval(row, frame));
             }
             return true;
@@ -48,7 +48,7 @@ final class NamespaceFunctions {
     private static @Nullable String pathOf(Expr[] a, Object[] row, Frame frame) {
         return a[0].eval(row, frame) instanceof String mount && a[1].eval(row, frame) instanceof Number inode
                 && version(a, 2, row, frame) instanceof Number version
-                        ? frame.pathOf(mount, Values.whole(inode), Values.whole(version))
+                        ? frame.paths().pathOf(mount, Values.whole(inode), Values.whole(version))
                         : null;
     }
 
@@ -56,14 +56,14 @@ final class NamespaceFunctions {
     private static @Nullable String contentOf(Expr[] a, Object[] row, Frame frame) {
         return a[0].eval(row, frame) instanceof String mount && a[1].eval(row, frame) instanceof Number inode
                 && a[2].eval(row, frame) instanceof String column && version(a, 3, row, frame) instanceof Number version
-                        ? frame.contentOf(mount, Values.whole(inode), column, Values.whole(version))
+                        ? frame.paths().contentOf(mount, Values.whole(inode), column, Values.whole(version))
                         : null;
     }
 
     /** Arguments: path [, version]. */
     private static @Nullable Long inodeOf(Expr[] a, Object[] row, Frame frame) {
         return a[0].eval(row, frame) instanceof String path && version(a, 1, row, frame) instanceof Number version
-                ? frame.inodeOf(frame.mount(), path, Values.whole(version))
+                ? frame.paths().inodeOf(frame.mount(), path, Values.whole(version))
                 : null;
     }
 
@@ -75,16 +75,16 @@ final class NamespaceFunctions {
         if (!(a[0].eval(row, frame) instanceof String mount)) {
             return null;
         }
-        String named = path.startsWith("/") ? mount : frame.mountOf(path);
+        String named = path.startsWith("/") ? mount : frame.paths().mountOf(path);
         if (named.equals(mount)) {
             // The root has the same number in every mount. A change reports a missing mount by itself.
             return foreign == ForeignPath.FAIL && (path.equals("/") || path.equals(mount + ":/"))
                     ? (Long) Namespace.ROOT_INODE
-                    : frame.inodeOf(mount, path, Values.whole(version));
+                    : frame.paths().inodeOf(mount, path, Values.whole(version));
         }
         return switch (foreign) {
             case NULL -> null;
-            case UNEQUAL -> frame.inodeOf(named, path, Values.whole(version)) == null ? null : (Long) NO_INODE;
+            case UNEQUAL -> frame.paths().inodeOf(named, path, Values.whole(version)) == null ? null : (Long) NO_INODE;
             case FAIL -> throw SqlState.CROSS_MOUNT.failure("path '" + path + "' is in mount " + named
                     + ", but the row is in mount " + mount + "; inode numbers are valid only within their mount");
         };

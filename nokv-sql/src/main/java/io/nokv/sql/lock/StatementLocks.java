@@ -66,11 +66,11 @@ public final class StatementLocks {
 
     /** Makes these the locks of an execution. */
     public void attachTo(Execution execution) {
-        execution.stateOf(StatementLocks.class, () -> this);
+        execution.memos().stateOf(StatementLocks.class, () -> this);
     }
 
     static StatementLocks of(Execution execution) {
-        return execution.stateOf(StatementLocks.class, () -> {
+        return execution.memos().stateOf(StatementLocks.class, () -> {
             throw new IllegalStateException("internal error: the statement tried to lock rows outside a transaction");
         });
     }
@@ -190,7 +190,7 @@ public final class StatementLocks {
             if (locked < outcomes.size()) {
                 requireWaiting("inode " + inodes.get(done) + " of mount " + mount, last, policy, since);
             }
-            execution.tickOfWait();
+            execution.cancellation().tickOfWait();
         }
         if (changed) {
             throw concurrentUpdate(Restart.KEEPING_LOCKS);

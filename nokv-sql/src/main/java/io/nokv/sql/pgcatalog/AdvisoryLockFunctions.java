@@ -22,7 +22,7 @@ final class AdvisoryLockFunctions {
         for (boolean ofTransaction : List.of(false, true)) {
             String name = ofTransaction ? "advisory_xact_lock" : "advisory_lock";
             add(into, "pg_" + name, Column.Type.TEXT, (execution, lock) -> {
-                locks(execution).acquire(lock, ofTransaction, execution::tickOfWait);
+                locks(execution).acquire(lock, ofTransaction, execution.cancellation()::tickOfWait);
                 return VOID;
             });
             add(into, "pg_try_" + name, Column.Type.BOOLEAN,

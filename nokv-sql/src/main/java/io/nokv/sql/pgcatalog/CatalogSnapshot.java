@@ -57,7 +57,7 @@ final class CatalogSnapshot {
     /** Returns the snapshot of a running statement. The planner never evaluates a function that calls this. */
     static CatalogSnapshot of(Frame frame) {
         Execution execution = (Execution) frame;
-        return execution.stateOf(CatalogSnapshot.class, () -> new CatalogSnapshot(execution));
+        return execution.memos().stateOf(CatalogSnapshot.class, () -> new CatalogSnapshot(execution));
     }
 
     Execution execution() {
@@ -74,7 +74,8 @@ final class CatalogSnapshot {
 
     Relations relations() {
         if (relations == null) {
-            relations = Relations.with(IndexDefinition.of(execution.view(), database()), views(), temporary());
+            relations = Relations.with(IndexDefinition.of(execution.views().current(), database()), views(),
+                    temporary());
         }
         return relations;
     }
@@ -113,7 +114,7 @@ final class CatalogSnapshot {
         if (databases == null) {
             databases = new LinkedHashMap<>();
             Oids oids = new Oids();
-            for (Mount mount : execution.view().mounts()) {
+            for (Mount mount : execution.views().current().mounts()) {
                 if (mount.state() == Mount.State.ACTIVE || mount.name().equals(database())) {
                     databases.put(mount.name(), oids.next(mount.name()));
                 }

@@ -92,7 +92,7 @@ final class SessionFunctions {
         if (a.isNull(0)) {
             return null;
         }
-        catalog.execution().sleep((long) (a.real(0) * 1e9));
+        catalog.execution().cancellation().sleep((long) (a.real(0) * 1e9));
         return "";
     }
 }

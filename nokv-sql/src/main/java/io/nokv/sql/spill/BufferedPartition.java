@@ -33,7 +33,7 @@ final class BufferedPartition implements PartitionRows, AutoCloseable {
 
     BufferedPartition(Execution x) {
         this.x = x;
-        this.budget = x.furtherBudget();
+        this.budget = x.memory().newBudget();
         this.inFlight = x.rowMemory().newSlot();
     }
 

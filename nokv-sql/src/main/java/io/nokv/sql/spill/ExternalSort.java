@@ -50,7 +50,7 @@ public final class ExternalSort implements Operator {
 
         Sorting(Execution x) {
             this.x = x;
-            this.mergeBudget = x.furtherBudget();
+            this.mergeBudget = x.memory().newBudget();
             this.inFlight = x.rowMemory().newSlot();
             this.space = x.terms().workspace().scratch();
             this.runs = new SortedRuns<>(space, RowLog.BLOCK_BYTES, ValueCodec::readRow, order);
@@ -75,7 +75,7 @@ public final class ExternalSort implements Operator {
             try (Cursor cursor = input.open(x)) {
                 List<Object[]> run = new ArrayList<>();
                 for (boolean more = true; more; run.clear()) {
-                    try (MemoryBudget budget = x.furtherBudget()) {
+                    try (MemoryBudget budget = x.memory().newBudget()) {
                         more = fill(run, cursor, budget);
                         run.sort((a, b) -> {
                             x.tick();

@@ -27,7 +27,7 @@ public final class Spilling implements StreamingOperator {
 
     @Override
     public Cursor open(Execution x, ReadRequest request) {
-        AtomicBoolean spilled = x.stateOf(this, AtomicBoolean::new);
+        AtomicBoolean spilled = x.memos().stateOf(this, AtomicBoolean::new);
         return spilled.get() ? external.open(x) : new Attempt(x, spilled, request);
     }
 
@@ -54,17 +54,17 @@ public final class Spilling implements StreamingOperator {
             }
             started = true;
             long used = x.budget().used();
-            long effects = x.effects();
+            long effects = x.memos().effects();
             Workspace session = x.terms().workspace();
             Workspace.Position position = session.position();
             try {
                 return cursor.next();
             } catch (SqlFailure e) {
-                if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.effects() != effects || divided) {
+                if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.memos().effects() != effects || divided) {
                     throw e;
                 }
             } catch (MemoryExhausted e) {
-                if (x.effects() != effects || divided) {
+                if (x.memos().effects() != effects || divided) {
                     throw e;
                 }
             }

@@ -75,7 +75,7 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
     @SuppressWarnings("ReferenceEquality") // Equal rows need values of their own.
     public static Expr oncePerRow(Object owner, Expr expression) {
         return (row, frame) -> {
-            LastValue last = ((Execution) frame).stateOf(owner, LastValue::new);
+            LastValue last = ((Execution) frame).memos().stateOf(owner, LastValue::new);
             if (row == null || last.row != row) {
                 last.value = expression.eval(row, frame);
                 last.row = row;

@@ -178,7 +178,7 @@ public final class Aggregate implements Operator {
             System.arraycopy(key.values, 0, row, 0, group.length);
             for (int i = 0; i < states.length; i++) {
                 if (sorts && waiting.get(i) != null) {
-                    waiting.get(i).sort(x.ticking(calls.get(i).order));
+                    waiting.get(i).sort(x.cancellation().ticking(calls.get(i).order));
                     for (Object[] each : waiting.get(i)) {
                         x.tick();
                         accumulate(i, each, x);

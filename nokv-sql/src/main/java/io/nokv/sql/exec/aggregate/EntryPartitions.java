@@ -178,7 +178,7 @@ final class EntryPartitions {
             public Object @Nullable [] next() {
                 while (at < page.length || remaining.hasNext()) {
                     if (at == page.length) {
-                        x.tickOfBlock();
+                        x.cancellation().tickOfBlock();
                         page = (byte[]) reader.get(remaining.next())[0];
                         at = 0;
                     }
@@ -200,7 +200,7 @@ final class EntryPartitions {
     private static byte[] countByHash(RowLog.Reader reader, List<Integer> numbers, long total, Execution x) {
         byte[] counts = new byte[Integer.highestOneBit(Math.clamp(total * COUNTERS_PER_ROW, 1, MAX_COUNTERS))];
         for (int number : numbers) {
-            x.tickOfBlock();
+            x.cancellation().tickOfBlock();
             byte[] page = (byte[]) reader.get(number)[0];
             for (int at = 0; at < page.length; at += (char) CHARS.get(page, at + Integer.BYTES)) {
                 int slot = (int) INTS.get(page, at) & (counts.length - 1);

@@ -46,7 +46,7 @@ public record AttributeIndexScan(KeyBounds bounds, List<Expr> tests, @Nullable E
 
     /** Returns whether each of the attributes has a complete index in each of the mounts. */
     public boolean isAvailable(Execution x) {
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         List<XattrName> names = KeyRanges.attributes(bounds, 1, null, x);
         try {
             return KeyRanges.mounts(bounds, x, view).stream().allMatch(mount -> view.indexes(mount).stream()
@@ -77,7 +77,7 @@ public record AttributeIndexScan(KeyBounds bounds, List<Expr> tests, @Nullable E
     public Operator attributes(int[] columns, @Nullable Expr residual) {
         TableColumn.Reader[] readers = RowReader.readers(NamespaceTable.XATTRS.columns(), columns);
         return x -> {
-            NamespaceView view = x.tables(asOf);
+            NamespaceView view = x.views().tables(asOf, x);
             List<Operator> scans = new ArrayList<>(1);
             for (String mount : KeyRanges.mounts(bounds, x, view)) {
                 KeyRanges.attributes(bounds, 1, null, x).forEach(name -> scans.add(

@@ -111,7 +111,7 @@ public final class IndexSelector {
         this.demand = demand;
         this.filtered = filtered;
         this.rows = x -> {
-            Selection selection = Objects.requireNonNull(x.stateOf(this, State::new).selection);
+            Selection selection = Objects.requireNonNull(x.memos().stateOf(this, State::new).selection);
             return output.cursor(selection.source, selection.keys);
         };
     }
@@ -127,7 +127,7 @@ public final class IndexSelector {
      * @param atAnyCost whether to take an index even if the scan is cheaper
      */
     public boolean select(Execution x, boolean atAnyCost) {
-        State state = x.stateOf(this, State::new);
+        State state = x.memos().stateOf(this, State::new);
         x.budget().release(state.selection == null ? 0 : state.selection.bytes);
         state.selection = null;
         state.decided = true;
@@ -156,7 +156,7 @@ public final class IndexSelector {
 
     /** Returns the index that the execution has selected last, or would select. Returns null for none. */
     public @Nullable String selectedIndex(Execution x, boolean atAnyCost) {
-        State state = x.stateOf(this, State::new);
+        State state = x.memos().stateOf(this, State::new);
         if (!state.decided) {
             select(x, atAnyCost);
         }
@@ -165,7 +165,7 @@ public final class IndexSelector {
 
     /** Returns null unless the query reads one mount, and that mount has an index that might help. */
     private @Nullable Source source(Execution x) {
-        NamespaceView view = x.tables(table.asOf);
+        NamespaceView view = x.views().tables(table.asOf, x);
         List<String> mounts = KeyRanges.texts(table.key, 0, null, x);
         try {
             return mounts == null || mounts.size() != 1 || (view.columnIndexes(mounts.getFirst()).isEmpty()

@@ -82,7 +82,7 @@ public final class IndexedRows {
         }
         if (withXattrs) {
             source.files().addXattrs(files);
-            RowMemory.Slot memory = x.stateOf(this, x.rowMemory()::newSlot);
+            RowMemory.Slot memory = x.memos().stateOf(this, x.rowMemory()::newSlot);
             memory.set(0);
             for (int i = 0; i < rows.size(); i++) {
                 if (rows.get(i).isCandidate) {

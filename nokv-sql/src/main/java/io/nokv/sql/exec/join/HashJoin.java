@@ -167,7 +167,7 @@ public final class HashJoin implements StreamingOperator {
         /** With a budget of its own, so that the right side has as much as without it. */
         private void readLeftAhead() {
             long before = x.budget().used();
-            ahead = x.furtherBudget();
+            ahead = x.memory().newBudget();
             try {
                 List<Object[]> rows = AllRows.of(left, x,
                         (row, holder) -> charge(holder == x ? ahead : holder.budget(), MemoryBudget.weight(row)));

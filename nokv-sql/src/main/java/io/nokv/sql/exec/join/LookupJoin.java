@@ -87,7 +87,7 @@ public final class LookupJoin implements StreamingOperator {
     }
 
     private Cursor over(Cursor input, Execution x) {
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         AccessPath.LOOKUP.record(x);
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();

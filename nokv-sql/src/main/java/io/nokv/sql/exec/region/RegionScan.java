@@ -119,7 +119,7 @@ public final class RegionScan implements StreamingOperator {
     @Override
     public Cursor open(Execution x, ReadRequest read) {
         Fragment.Scan scan = fragment.scan();
-        if (x.slice(scan) != null || !x.view().hasRegions()) {
+        if (x.slice(scan) != null || !x.views().current().hasRegions()) {
             return local.open(x, read);
         }
         Slice whole = scan.wholeSlice(x);
@@ -221,7 +221,7 @@ public final class RegionScan implements StreamingOperator {
                 parts = mount.regions.run(
                         () -> FragmentRunner.forCall(request, mount.extent,
                                 FIRST_PAGE_BYTES << Math.min(calls.getAndIncrement(), MAX_PAGE_DOUBLINGS)),
-                        fragment.eager(), x::tickOfWait);
+                        fragment.eager(), x.cancellation()::tickOfWait);
             }
         }
 

@@ -30,7 +30,7 @@ public record ChangeScan(KeyBounds mounts, ChangeBounds bounds, List<TableColumn
 
     @Override
     public Cursor open(Execution x) {
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         JournalQuery query = bounds.evaluate(x);
         if (query == null) {
             return Cursor.empty();
@@ -79,7 +79,7 @@ public record ChangeScan(KeyBounds mounts, ChangeBounds bounds, List<TableColumn
 
     private static Source changes(Execution x, NamespaceView view, String mount, JournalQuery query) {
         try {
-            return asRows(Source.of(view.journals().scan(mount, query, x::tickOfWait)));
+            return asRows(Source.of(view.journals().scan(mount, query, x.cancellation()::tickOfWait)));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.MOUNT_NOT_FOUND) {
                 throw e;

@@ -123,7 +123,7 @@ public final class MountEntries implements BatchCursor {
     public @Nullable EntryRows nextBatch(@Nullable Predicate<EntryBlock> unwanted) {
         source.skipBlocks(unwanted);
         do {
-            x.tickOfBlock();
+            x.cancellation().tickOfBlock();
             current = ended ? null : read();
             ended = current == null;
             if (!ended && whenLong != null && source.seen() >= x.longScan()) {
@@ -148,7 +148,7 @@ public final class MountEntries implements BatchCursor {
         whenLong = null;
         long version = tree.view.version();
         List<Operator> parts = source.handOver(PARTS).stream().<Operator>map(range -> part -> new MountEntries(part,
-                new Tree(part.tablesAt(version), tree.mount, tree.base, tree.root), plan, range)).toList();
+                new Tree(part.views().tablesAt(version), tree.mount, tree.base, tree.root), plan, range)).toList();
         if (!parts.isEmpty()) {
             rest.accept(parts);
         }

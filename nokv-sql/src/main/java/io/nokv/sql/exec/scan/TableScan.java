@@ -177,7 +177,7 @@ public final class TableScan implements Fragment.Scan {
     /** Evaluates the view and the bounds of a scan that has a {@link #regionTable}. */
     @Override
     public ScanExtent.Slice wholeSlice(Execution x) {
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         return new ScanExtent.Slice(view,
                 KeyRanges.mounts(bounds, x, view).stream().map(mount -> extent(x, mount)).toList(), true);
     }
@@ -231,7 +231,7 @@ public final class TableScan implements Fragment.Scan {
             return scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(),
                     _ -> source(x, slice.view(), extents.next()), slice.isWhole() ? request.parts() : null);
         }
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         if (table == NamespaceTable.MOUNTS) {
             List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
             return scan(x, List.of("").iterator(), _ -> SmallTables.mounts(view, mounts), null);
@@ -343,7 +343,7 @@ public final class TableScan implements Fragment.Scan {
             String ofMount = mount;
             long version = entries.version();
             List<Operator> parts = entries.handOver(PARTS).stream().map(range -> (Operator) part -> {
-                NamespaceView view = part.tablesAt(version);
+                NamespaceView view = part.views().tablesAt(version);
                 return scan(part, List.of(ofMount).iterator(), _ -> entries.over(view, range), null);
             }).toList();
             if (!parts.isEmpty()) {

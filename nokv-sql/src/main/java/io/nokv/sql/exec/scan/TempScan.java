@@ -38,12 +38,12 @@ public final class TempScan implements StreamingOperator {
 
     /** Returns the modifiable list of rows that {@link TempTable.Form#CURRENT} has in an execution. */
     public static List<Object[]> current(Execution x) {
-        return x.stateOf(TempTable.Form.CURRENT, ArrayList::new);
+        return x.memos().stateOf(TempTable.Form.CURRENT, ArrayList::new);
     }
 
     /** Sets the rows that a table of the form {@link TempTable.Form#RETURNED} has in an execution. */
     public static void provide(Execution x, TempTable.Relation table, Operator rows) {
-        x.stateOf(table, () -> rows);
+        x.memos().stateOf(table, () -> rows);
     }
 
     @Override
@@ -52,14 +52,14 @@ public final class TempScan implements StreamingOperator {
             return Cursor.of(current(x));
         }
         if (relation.form() == TempTable.Form.RETURNED) {
-            return x.<Operator>stateOf(relation, () -> {
+            return x.memos().<Operator>stateOf(relation, () -> {
                 throw new IllegalStateException("a change in WITH has not run before its reader");
             }).open(x);
         }
         TempRows rows = x.terms().workspace().temporary().rows(relation.table().name());
         if (key != null) {
             Object[] values = key.values.stream().map(value -> value.eval(null, x)).toArray();
-            RowLog.Reader reader = x.stateOf(this, () -> rows.reader(wanted, x.rowMemory().newSlot()));
+            RowLog.Reader reader = x.memos().stateOf(this, () -> rows.reader(wanted, x.rowMemory().newSlot()));
             int number = Arrays.asList(values).contains(null) ? -1 : rows.find(key.index, values, reader);
             return number < 0 ? Cursor.empty() : Cursor.of(List.<Object[]>of(read(reader, number)));
         }

@@ -95,13 +95,13 @@ public final class ChosenRows implements Operator {
             }
         }
         List<Object[]> sorted = new ArrayList<>(first.values());
-        sorted.sort(x.ticking(order));
+        sorted.sort(x.cancellation().ticking(order));
         return sorted;
     }
 
     /** The first {@code count} rows and all that equal the last of them. */
     private List<Object[]> best(Execution x, long count) {
-        TreeMap<Object[], List<Object[]>> equals = new TreeMap<>(x.ticking(order));
+        TreeMap<Object[], List<Object[]>> equals = new TreeMap<>(x.cancellation().ticking(order));
         long size = 0;
         try (Cursor cursor = input.open(x)) {
             for (Object[] row = cursor.next(); row != null; row = cursor.next()) {

@@ -81,7 +81,7 @@ public final class Sort implements Operator {
 
     private Iterator<Object[]> all(Execution x) {
         List<Object[]> rows = AllRows.of(input, x, (row, holder) -> holder.budget().charge(MemoryBudget.weight(row)));
-        rows.sort(x.ticking(order));
+        rows.sort(x.cancellation().ticking(order));
         return rows.iterator();
     }
 

@@ -24,9 +24,9 @@ public final class SharedRows {
     }
 
     private State state(Execution x) {
-        return x.stateOf(this, () -> {
+        return x.memos().stateOf(this, () -> {
             State state = new State(x);
-            x.onClose(state::reset);
+            x.memos().onClose(state::reset);
             return state;
         });
     }

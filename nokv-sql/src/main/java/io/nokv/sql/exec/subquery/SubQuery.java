@@ -64,7 +64,7 @@ public final class SubQuery implements Expr {
         if (!remembered) {
             return run(plan, collector.get(), x).of(left);
         }
-        SubQueryMemo memo = x.memo(slot, SubQueryMemo.class, SubQueryMemo::new);
+        SubQueryMemo memo = x.memos().ofSubQuery(slot, SubQueryMemo.class, SubQueryMemo::new);
         RowKey key = new RowKey(outer);
         SubQueryAnswer answer = memo.get(key);
         if (answer == null && groups != null && memo.runs() >= SINGLE_RUNS) {
@@ -87,13 +87,13 @@ public final class SubQuery implements Expr {
 
     /** Runs the subquery in memory. If memory runs out and the subquery has had no side effects, runs it again on disk. */
     private SubQueryAnswer runOrSpill(SortedPlan sorted, SubQueryMemo memo, RowKey key, Execution x) {
-        long effects = x.effects();
+        long effects = x.memos().effects();
         Workspace session = x.terms().workspace();
         Workspace.Position position = session.position();
         try {
             return runAndCache(memo, key, x);
         } catch (SqlFailure e) {
-            if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.effects() != effects) {
+            if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.memos().effects() != effects) {
                 throw e;
             }
         }

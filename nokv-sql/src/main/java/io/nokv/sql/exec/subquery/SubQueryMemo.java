@@ -5,6 +5,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.Memos;
 import io.nokv.sql.exec.RowKey;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The results of a subquery in one execution, by its arguments. They are limited to a share of the memory, and are dropped when the statement needs
  * that. The result of a subquery without arguments stays, and so does a table of the results for all arguments.
  */
-final class SubQueryMemo implements Execution.Memo {
+final class SubQueryMemo implements Memos.Memo {
     private static final int SHARE = 8;
 
     private final MemoryBudget budget;

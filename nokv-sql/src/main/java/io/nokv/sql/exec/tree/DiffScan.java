@@ -22,9 +22,9 @@ final class DiffScan implements Source {
     /** @param a path, from_version, to_version */
     static DiffScan open(Execution x, Object[] a) {
         long from = FunctionScans.number(a[1], "from_version");
-        NamespaceView to = x.viewOf(a[2]);
+        NamespaceView to = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        return new DiffScan(x.namespace().diff(path.mount(), path.directory(to).inode(), x.viewAt(from).version(),
+        return new DiffScan(x.namespace().diff(path.mount(), path.directory(to).inode(), x.views().at(from).version(),
                 to.version(), bytes -> {
                     x.tick();
                     if (bytes > 0) {

@@ -92,7 +92,7 @@ final class DuScan implements Source {
         if (depth < 0) {
             throw SqlState.INVALID_PARAMETER.failure("the argument depth of DU must not be negative: " + depth);
         }
-        NamespaceView view = x.viewOf(a[2]);
+        NamespaceView view = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
         Entry root = SelectedPaths.of(x).directory(path, view);
         if (depth > 0) {

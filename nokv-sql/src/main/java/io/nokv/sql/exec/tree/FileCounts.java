@@ -37,7 +37,7 @@ public final class FileCounts implements Operator {
     /** Returns the counts of the table {@code files}. */
     public static FileCounts of(KeyBounds mounts, Expr prefix, boolean bytes, @Nullable Expr asOf) {
         return new FileCounts(x -> {
-            NamespaceView view = x.tables(asOf);
+            NamespaceView view = x.views().tables(asOf, x);
             return KeyRanges.mounts(mounts, x, view).stream()
                     .map(mount -> MountEntries.Tree.of(view, mount)).toList();
         }, prefix, bytes);

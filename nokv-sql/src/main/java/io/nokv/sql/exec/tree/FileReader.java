@@ -70,7 +70,8 @@ public final class FileReader {
 
     /** Returns the reader that an operator uses for the rest of an execution. */
     public static FileReader of(Operator owner, Execution x, NamespaceView view, String mount) {
-        return x.<Map<Key, FileReader>>stateOf(owner, HashMap::new).computeIfAbsent(new Key(view.version(), mount),
+        return x.memos().<Map<Key, FileReader>>stateOf(owner, HashMap::new).computeIfAbsent(
+                new Key(view.version(), mount),
                 _ -> new FileReader(view, mount, x.rowMemory()));
     }
 

@@ -160,7 +160,7 @@ public final class FileScan implements Operator {
     }
 
     private MountEntries.@Nullable Tree root(Execution x) {
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         List<String> named = KeyRanges.texts(key, 0, null, x);
         return named != null && named.size() == 1
                 ? MountEntries.Tree.of(view, named.getFirst())
@@ -174,7 +174,7 @@ public final class FileScan implements Operator {
 
     @Override
     public Cursor open(Execution x) {
-        NamespaceView view = x.tables(asOf);
+        NamespaceView view = x.views().tables(asOf, x);
         return RowOperators.unionAll(KeyRanges.mounts(key, x, view).stream()
                 .<Operator>map(mount -> _ -> new MountCursor(x, view, mount)).toList()).open(x);
     }

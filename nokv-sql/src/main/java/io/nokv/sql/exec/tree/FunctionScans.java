@@ -67,29 +67,34 @@ public final class FunctionScans {
                     case DU -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(), DuScan.open(x, a));
                     case SNAPSHOT_DIFF -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             DiffScan.open(x, a));
-                    case SNAPSHOT_SUBTREE -> snapshots(x.once(this, call.constant, () -> publish(x, a)));
-                    case RETIRE_SNAPSHOT -> snapshots(x.once(this, call.constant, () -> retire(x, a)));
+                    case SNAPSHOT_SUBTREE -> snapshots(x.memos().runEffect(this, call.constant, () -> publish(x, a)));
+                    case RETIRE_SNAPSHOT -> snapshots(x.memos().runEffect(this, call.constant, () -> retire(x, a)));
                     case SCHEDULE_SNAPSHOTS ->
-                        new Located("", Source.of(List.of(x.once(this, call.constant, () -> schedule(x, a)))));
+                        new Located("",
+                                Source.of(List.of(x.memos().runEffect(this, call.constant, () -> schedule(x, a)))));
                     case SNAPSHOT_SCHEDULES -> new Located("",
                             Source.of(x.namespace().mounts().stream()
                                     .flatMap(mount -> x.namespace().snapshotSchedules(mount.name()).stream())
                                     .toList()));
                     case RESTORE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
-                            Source.of(List.of(x.once(this, call.constant, () -> restore(x, a)))));
+                            Source.of(List.of(x.memos().runEffect(this, call.constant, () -> restore(x, a)))));
                     case CLONE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
-                            Source.of(List.of(x.once(this, call.constant, () -> copy(x, a)))));
+                            Source.of(List.of(x.memos().runEffect(this, call.constant, () -> copy(x, a)))));
                     case MOUNT_STORAGE -> new Located("", Source.of(List.of(StorageFunctions.get(x, a))));
                     case SET_MOUNT_STORAGE -> new Located("",
-                            Source.of(List.of(x.once(this, call.constant, () -> StorageFunctions.set(x, a)))));
+                            Source.of(List
+                                    .of(x.memos().runEffect(this, call.constant, () -> StorageFunctions.set(x, a)))));
                     case WATCH_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             WatchScan.open(x, a));
                     case WATCH_DATABASE -> new Located("", Source.of(List.of(WatchScan.databaseId(x, a))));
                     case CHANGES_AFTER ->
-                        new Located(x.mount(), ChangeScan.asRows(Source.of(x.view().journals().scan(x.mount(),
-                                JournalQuery.afterVersion(number(a[0], "version")), x::tickOfWait))));
+                        new Located(x.mount(),
+                                ChangeScan.asRows(Source.of(x.views().current().journals().scan(x.mount(),
+                                        JournalQuery.afterVersion(number(a[0], "version")),
+                                        x.cancellation()::tickOfWait))));
                     case CLAIM_CHANGES ->
-                        new Located(x.mount(), ChangeScan.asRows(Source.of(x.stateOf(this, () -> claim(x, call, a)))));
+                        new Located(x.mount(),
+                                ChangeScan.asRows(Source.of(x.memos().stateOf(this, () -> claim(x, call, a)))));
                     case GENERATE_SERIES -> new Located("", series(a));
                     case USERS -> new Located("", users(x.namespace().users().all()));
                     case ACCESS_KEYS -> new Located("", accessKeys(x.namespace().users().all()));
@@ -123,7 +128,7 @@ public final class FunctionScans {
 
     /** (path, mount, parent, snapshot) */
     private static Located readDirPlus(Execution x, Call call, Object[] a) {
-        NamespaceView view = x.viewOf(a[3]);
+        NamespaceView view = x.views().ofSnapshot(a[3]);
         String mount = (String) a[1];
         long parent;
         if (a[0] != null) {
@@ -237,7 +242,7 @@ public final class FunctionScans {
         if (a[0] != null) {
             NamespacePath path = NamespacePath.parse((String) a[0], x.mount());
             mount = path.mount();
-            root = path.directory(x.view()).inode();
+            root = path.directory(x.views().current()).inode();
         } else {
             root = number(a[2], "root_inode");
             if (mount == null) {
@@ -262,7 +267,8 @@ public final class FunctionScans {
             throw SqlState.INVALID_PARAMETER
                     .failure("SCHEDULE_SNAPSHOTS requires hourly, daily or weekly; pass 0 to remove the schedule");
         }
-        return x.namespace().scheduleSnapshots(path.mount(), path.directory(x.view()).inode(), kept(a[1]), kept(a[2]),
+        return x.namespace().scheduleSnapshots(path.mount(), path.directory(x.views().current()).inode(), kept(a[1]),
+                kept(a[2]),
                 kept(a[3]));
     }
 
@@ -306,7 +312,8 @@ public final class FunctionScans {
             default -> throw SqlState.INVALID_PARAMETER.failure(
                     "the argument missing_files must be SKIP or RECREATE, not " + a[2]);
         };
-        return x.namespace().restoreSubtree(path.mount(), path.directory(x.view()).inode(), number(a[1], "version"),
+        return x.namespace().restoreSubtree(path.mount(), path.directory(x.views().current()).inode(),
+                number(a[1], "version"),
                 missing, _ -> x.tick());
     }
 
@@ -318,8 +325,8 @@ public final class FunctionScans {
             throw new NamespaceException(Reason.CROSS_MOUNT,
                     "cannot clone " + path + " to " + to + ": they are in different mounts");
         }
-        NamespaceView view = x.viewOf(a[2]);
+        NamespaceView view = x.views().ofSnapshot(a[2]);
         return x.namespace().cloneSubtree(path.mount(), path.directory(view).inode(), view.version(),
-                to.parent().directory(x.view()).inode(), to.name(), _ -> x.tick());
+                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick());
     }
 }

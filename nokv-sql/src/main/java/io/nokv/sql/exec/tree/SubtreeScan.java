@@ -48,7 +48,7 @@ public final class SubtreeScan implements Operator {
         /** @param arguments path, max_depth and snapshot */
         static Subtree of(Execution x, List<Expr> arguments) {
             Object[] values = FunctionScans.values(arguments, x);
-            NamespaceView view = x.viewOf(values[2]);
+            NamespaceView view = x.views().ofSnapshot(values[2]);
             NamespacePath path = NamespacePath.parse(FunctionScans.path(values[0]), x.mount());
             Entry root = SelectedPaths.of(x).directory(path, view);
             long depth = values[1] == null ? 0 : FunctionScans.number(values[1], "max_depth");

@@ -35,7 +35,7 @@ final class WatchScan implements Source {
                     "the timeout of a watch must be between 0 and " + MOST_SECONDS + " seconds, not " + seconds);
         }
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        long directory = path.directory(x.view()).inode();
+        long directory = path.directory(x.views().current()).inode();
         long cursor = a[1] == null ? 0 : Values.whole(a[1]);
         long databaseId = a[3] == null ? 0 : Values.whole(a[3]);
         return new WatchScan(x, x.namespace().watchSubtree(path.mount(), directory, cursor).requireDatabase(databaseId),
@@ -57,7 +57,7 @@ final class WatchScan implements Source {
         }
         WatchEvent event = end != 0 && watch.cursor() >= end ? null : watch.next(0);
         while (event == null && end == 0 && waitsLeft > 0) {
-            x.tickOfWait();
+            x.cancellation().tickOfWait();
             waitsLeft--;
             event = watch.next(WAIT_MILLIS);
         }

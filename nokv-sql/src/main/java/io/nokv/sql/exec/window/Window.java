@@ -94,7 +94,7 @@ public final class Window implements Operator {
         int at = rows.isEmpty() ? 0 : rows.getFirst().input.length;
         for (Group group : groups) {
             List<Row> sorted = new ArrayList<>(rows);
-            sorted.sort(x.ticking((a, b) -> {
+            sorted.sort(x.cancellation().ticking((a, b) -> {
                 int c = group.partition.compare(a.input, b.input);
                 return c != 0 ? c : group.order.compare(a.input, b.input);
             }));

@@ -19,6 +19,7 @@ import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.function.WithinDistinct;
+import io.nokv.sql.plan.rel.AggregateCalls;
 import io.nokv.sql.spill.ExternalAggregate;
 import io.nokv.sql.spill.Spilling;
 import io.nokv.sql.type.NamedType;
@@ -205,18 +206,7 @@ public final class AggregateLowering {
                     null, order == null);
         }
         return new Aggregate.Call(function(call), arguments, call.isDistinct(), call.filterArg, takesNulls, order,
-                null, order == null && isMergeable(call));
-    }
-
-    /** Sums of approximate numbers depend on the order in which they are added. */
-    public static boolean isMergeable(AggregateCall call) {
-        return switch (call.getAggregation().getKind()) {
-            case COUNT, MIN, MAX, BIT_AND, BIT_OR, BIT_XOR -> true;
-            case AVG, STDDEV_POP, STDDEV_SAMP, VAR_POP, VAR_SAMP ->
-                call.getType().getSqlTypeName() == SqlTypeName.DECIMAL;
-            case SUM, SUM0 -> SqlTypeName.EXACT_TYPES.contains(call.getType().getSqlTypeName());
-            default -> Set.of("EVERY", "BOOL_AND", "SOME", "BOOL_OR").contains(call.getAggregation().getName());
-        };
+                null, order == null && AggregateCalls.isMergeable(call));
     }
 
     private static Object[] grouping(int[] arguments, int[] group, List<boolean[]> sets) {

@@ -120,7 +120,7 @@ public final class Lowering implements SubPlan.Planner {
         return new OuterSlots(slots, slots > joinSlots);
     }
 
-    /** Room for the outer row of a subquery. */
+    @Override
     public int newSlot() {
         return slots++;
     }

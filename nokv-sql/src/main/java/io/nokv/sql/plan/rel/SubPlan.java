@@ -44,6 +44,9 @@ public final class SubPlan extends SqlFunction implements SelfCompiled {
     public interface Planner {
         Operators operators(SubPlan subPlan);
 
+        /** Allocates the slot for the outer row of a subquery. */
+        int newSlot();
+
         /** Returns whether the statement is planned without optimizations. */
         boolean isPlain();
     }

@@ -2,7 +2,6 @@ package io.nokv.sql.plan.rel;
 
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.SelfCompiled;
-import io.nokv.sql.plan.rewrite.VolatileExtraction;
 import io.nokv.sql.typing.VolatileCall;
 import java.util.List;
 import org.apache.calcite.plan.RelTraitSet;
@@ -22,7 +21,7 @@ import org.apache.calcite.sql.type.ReturnTypes;
 
 /**
  * A node that appends the values of volatile expressions to each row of its input. No rule sees these expressions or moves anything past the node, so
- * each is evaluated once for each row, whether or not its value is used. {@link VolatileExtraction} creates it.
+ * each is evaluated once for each row, whether or not its value is used.
  */
 public final class VolatileColumns extends SingleRel {
     /** Evaluates its first operand on a row array of its own, as {@link VolatileCall#oncePerRow} needs. Further operands only tie it to fields. */

@@ -2,7 +2,6 @@ package io.nokv.sql.plan.rel;
 
 import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.parse.FunctionOperator;
-import io.nokv.sql.plan.rewrite.SubPlans;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 import org.jspecify.annotations.Nullable;
 
-/** The questions whether two runs of a converted query can differ. They apply before {@link SubPlans} replaces its subqueries. */
+/** Checks of whether two runs of a converted query can differ. They apply before its subqueries become {@link SubPlan}s. */
 public final class Volatility {
     private Volatility() {}
 

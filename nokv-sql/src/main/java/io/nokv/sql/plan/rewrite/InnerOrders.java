@@ -1,6 +1,6 @@
 package io.nokv.sql.plan.rewrite;
 
-import io.nokv.sql.plan.physical.AggregateLowering;
+import io.nokv.sql.plan.rel.AggregateCalls;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.SortedChoice;
 import io.nokv.sql.plan.rel.WithScope;
@@ -61,7 +61,7 @@ final class InnerOrders {
                 observed ? unsorted(rel).sorted(rel, null, null) : withInputs(rel, false);
             case LogicalProject project -> withInputs(project, observed || project.containsOver());
             case LogicalAggregate aggregate -> withInputs(aggregate, (observed && aggregate.getGroupCount() > 0)
-                    || !aggregate.getAggCallList().stream().allMatch(AggregateLowering::isMergeable));
+                    || !aggregate.getAggCallList().stream().allMatch(AggregateCalls::isMergeable));
             case SetOp _,Lateral _,WithScope _ -> withInputs(rel, observed);
             default -> withInputs(rel, true);
         };

@@ -2,6 +2,7 @@ package io.nokv.sql.plan.rewrite;
 
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
+import io.nokv.sql.expr.PathFunctions;
 import io.nokv.sql.limit.RowMemory;
 import java.time.ZoneId;
 
@@ -67,27 +68,7 @@ record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame 
     }
 
     @Override
-    public String pathOf(String mount, long inode, long version) {
-        throw noConstant();
-    }
-
-    @Override
-    public String contentOf(String mount, long inode, String column, long version) {
-        throw noConstant();
-    }
-
-    @Override
-    public int mountCount() {
-        throw noConstant();
-    }
-
-    @Override
-    public String mountOf(String path) {
-        throw noConstant();
-    }
-
-    @Override
-    public Long inodeOf(String mount, String path, long version) {
+    public PathFunctions paths() {
         throw noConstant();
     }
 

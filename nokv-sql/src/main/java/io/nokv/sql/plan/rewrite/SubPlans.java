@@ -3,7 +3,6 @@ package io.nokv.sql.plan.rewrite;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.mount.OuterRow;
-import io.nokv.sql.plan.physical.Lowering;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.LockingFetch;
 import io.nokv.sql.plan.rel.LockingRel;
@@ -40,12 +39,12 @@ import org.apache.calcite.sql.SqlKind;
  * expression looks at a row that is not its own, so nothing depends on where a rule puts it.
  */
 public final class SubPlans {
-    private final Lowering lowering;
+    private final SubPlan.Planner planner;
     private final RexBuilder rex;
     private int made;
 
-    public SubPlans(Lowering lowering, RexBuilder rex) {
-        this.lowering = lowering;
+    public SubPlans(SubPlan.Planner planner, RexBuilder rex) {
+        this.planner = planner;
         this.rex = rex;
     }
 
@@ -83,7 +82,7 @@ public final class SubPlans {
         CorrelationId id = correlate.getCorrelationId();
         RelNode left = lift(correlate.getLeft(), outer);
         RelNode right = lift(correlate.getRight(), with(outer, Set.of(id)));
-        int slot = lowering.newSlot();
+        int slot = planner.newSlot();
         RelNode bound = replace(right, access -> {
             if (!variable(access).id.equals(id)) {
                 return access;
@@ -99,7 +98,7 @@ public final class SubPlans {
         WorkTables.refuseIn(subQuery.rel);
         Set<CorrelationId> own = node.getVariablesSet();
         RelNode inner = lift(subQuery.rel, with(outer, own));
-        int slot = lowering.newSlot();
+        int slot = planner.newSlot();
         List<RexNode> operands = new ArrayList<>(subQuery.getOperands());
         int compared = operands.size();
         Map<Field, OuterValue> values = new HashMap<>();
@@ -121,9 +120,9 @@ public final class SubPlans {
                 : operands.size() > compared
                         ? SubPlan.Runs.EVERY_ROW
                         : outer.isEmpty() ? SubPlan.Runs.ONCE : SubPlan.Runs.ONCE_IN_LOOP;
-        bound = bound.accept(new VolatileExtraction(lowering, rex));
-        SubPlan plan = new SubPlan(lowering, ++made, subQuery.getOperator(),
-                lowering.isPlain() ? bound : InnerOrders.place(bound, false), slot, compared, runs);
+        bound = bound.accept(new VolatileExtraction(planner, rex));
+        SubPlan plan = new SubPlan(planner, ++made, subQuery.getOperator(),
+                planner.isPlain() ? bound : InnerOrders.place(bound, false), slot, compared, runs);
         return rex.makeCall(subQuery.getType(), plan, operands);
     }
 

@@ -1,8 +1,8 @@
 package io.nokv.sql.plan.rewrite;
 
 import io.nokv.sql.expr.OuterValue;
-import io.nokv.sql.plan.physical.Lowering;
 import io.nokv.sql.plan.rel.Lateral;
+import io.nokv.sql.plan.rel.SubPlan;
 import io.nokv.sql.plan.rel.VolatileColumns;
 import io.nokv.sql.plan.rel.Volatility;
 import io.nokv.sql.typing.Computed;
@@ -32,11 +32,11 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /** The pass that moves the volatile expressions of a query into {@link VolatileColumns}, before any rule runs. */
 public final class VolatileExtraction extends RelHomogeneousShuttle {
-    private final Lowering lowering;
+    private final SubPlan.Planner planner;
     private final RexBuilder rex;
 
-    public VolatileExtraction(Lowering lowering, RexBuilder rex) {
-        this.lowering = lowering;
+    public VolatileExtraction(SubPlan.Planner planner, RexBuilder rex) {
+        this.planner = planner;
         this.rex = rex;
     }
 
@@ -198,7 +198,7 @@ public final class VolatileExtraction extends RelHomogeneousShuttle {
     /** A scan may evaluate its arguments several times, so it receives the volatile ones from the left side of a lateral join. */
     private RelNode function(TableFunctionScan scan) {
         RexCall call = (RexCall) scan.getCall();
-        int slot = lowering.newSlot();
+        int slot = planner.newSlot();
         Appended columns = new Appended(LogicalValues.createOneRow(scan.getCluster()));
         List<RexNode> arguments = call.getOperands().stream().map(each -> isVolatile(each)
                 ? OuterValue.of(each.getType(), slot, ((RexInputRef) columns.field(each)).getIndex(), "volatile")

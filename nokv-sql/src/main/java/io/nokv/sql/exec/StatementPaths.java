@@ -1,0 +1,57 @@
+package io.nokv.sql.exec;
+
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.sql.catalog.ContentColumn;
+import io.nokv.sql.expr.PathFunctions;
+import org.jspecify.annotations.Nullable;
+
+/** The path functions over the views of one execution. */
+record StatementPaths(Execution x) implements PathFunctions {
+    @Override
+    public @Nullable String pathOf(String mount, long inode, long version) {
+        x.tick();
+        try {
+            return NameEscapes.escape(x.views().at(version).pathOf(mount, inode));
+        } catch (NamespaceException e) {
+            requireAbsence(e);
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable Long inodeOf(String mount, String path, long version) {
+        x.tick();
+        try {
+            return SelectedPaths.of(x).lookup(NamespacePath.parse(path, mount), x.views().at(version), false).inode();
+        } catch (NamespaceException e) {
+            requireAbsence(e);
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable String contentOf(String mount, long inode, String column, long version) {
+        x.tick();
+        ContentColumn named = ContentColumn.named(column);
+        return named == null ? null : ContentColumnReader.read(x.views().at(version), mount, inode, named);
+    }
+
+    @Override
+    public String mountOf(String path) {
+        return NamespacePath.parse(path, x.mount()).mount();
+    }
+
+    @Override
+    public int mountCount() {
+        return x.views().current().mounts().size();
+    }
+
+    /** Rethrows {@code e} unless it means that there is no such file. An invalid name matches no file, as in comparisons. */
+    private static void requireAbsence(NamespaceException e) {
+        switch (e.reason()) {
+            case NOT_FOUND, MOUNT_NOT_FOUND, NOT_A_DIRECTORY, INVALID_NAME, NAME_TOO_LONG, PATH_TOO_LONG -> {}
+            default -> throw e;
+        }
+    }
+}

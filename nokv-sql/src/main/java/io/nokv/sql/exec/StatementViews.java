@@ -1,0 +1,125 @@
+package io.nokv.sql.exec;
+
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.Values;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The views of the namespace that one execution reads: its own, and one for each other version that it names. Used by one thread. */
+public final class StatementViews {
+    private final LocalNamespace namespace;
+    private final boolean ownsCurrent;
+    private final Map<Long, NamespaceView> others = new TreeMap<>();
+    /** The latest version when AS OF was first evaluated, or 0 before that. The parts of a statement share it. */
+    private final AtomicLong latest;
+    private NamespaceView current;
+    /** The last result of {@link #withoutTrash}, and its argument. */
+    private @Nullable NamespaceView tables;
+    private @Nullable NamespaceView tablesSource;
+
+    /** @param current the statement's view, which the caller closes */
+    StatementViews(LocalNamespace namespace, NamespaceView current) {
+        this.namespace = namespace;
+        this.current = current;
+        this.ownsCurrent = false;
+        this.latest = new AtomicLong();
+    }
+
+    /** Opens a view at the version of {@code whole}, for another thread. */
+    StatementViews(StatementViews whole) {
+        this.namespace = whole.namespace;
+        this.current = whole.open(whole.current.version());
+        this.ownsCurrent = true;
+        this.latest = whole.latest;
+    }
+
+    /** Returns the statement's own view, which includes the changes of its transaction. */
+    public NamespaceView current() {
+        return current;
+    }
+
+    /** Switches between the statement's transaction and a frozen view of it. */
+    public void readFrom(NamespaceView sameVersion) {
+        current = sameVersion;
+    }
+
+    /** Returns a view at {@code version}, which is closed with the execution. */
+    public NamespaceView at(long version) {
+        if (version == Frame.STATEMENT_VERSION || version == current.version()) {
+            return current;
+        }
+        return others.computeIfAbsent(version, this::open);
+    }
+
+    /** Returns the view for the snapshot argument of a function, or the statement's own if it is null. */
+    public NamespaceView ofSnapshot(@Nullable Object snapshot) {
+        return snapshot == null ? current : at(Values.whole(snapshot));
+    }
+
+    /**
+     * Returns the view that the tables show, which omits the trash.
+     *
+     * @param asOf the time of FOR SYSTEM_TIME AS OF, or null for the statement's version
+     */
+    public NamespaceView tables(@Nullable Expr asOf, Frame frame) {
+        if (asOf == null) {
+            return withoutTrash(current);
+        }
+        Object timestamp = asOf.eval(null, frame);
+        if (timestamp == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the timestamp in FOR SYSTEM_TIME AS OF must not be NULL");
+        }
+        return tablesAt(frame.versionAsOf((Long) timestamp));
+    }
+
+    public NamespaceView tablesAt(long version) {
+        return withoutTrash(at(version));
+    }
+
+    /** Returns the version that has every commit up to the end of that millisecond. */
+    long versionAsOf(long millis, long nowMillis) {
+        if (millis < 0 && -millis >= VersionTime.MIN_VERSION) {
+            // FOR VERSION AS OF passes the negated version in place of a time.
+            return -millis;
+        }
+        if (latest.get() == 0) {
+            latest.compareAndSet(0, namespace.readVersion());
+        }
+        return VersionTime.versionAsOf(millis, nowMillis, latest.get());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The cache is for one instance.
+    private NamespaceView withoutTrash(NamespaceView view) {
+        if (tables == null || tablesSource != view) {
+            tables = view.withoutTrash();
+            tablesSource = view;
+        }
+        return tables;
+    }
+
+    /** Opens a further view, which shows at least the mounts and directories that the statement could read at its start. */
+    private NamespaceView open(long version) {
+        NamespaceView further = namespace.view(version);
+        try {
+            current.requireReadAccess();
+            return further;
+        } catch (RuntimeException e) {
+            further.close();
+            throw e;
+        }
+    }
+
+    void close() {
+        others.values().forEach(NamespaceView::close);
+        others.clear();
+        if (ownsCurrent) {
+            current.close();
+        }
+    }
+}
