@@ -175,11 +175,23 @@ final class LogFollower {
 
     /**
      * Each opening of a store invalidates a range of cursors, so a search up to {@code last} could end at any later opening, and skip commits that the
-     * log has. The search therefore ends at the opening that has invalidated the position, if there is one.
+     * log has. The search therefore passes one invalid range at a time. Ranges overlap if a copy was marked as restored more than once.
      */
     private long firstResumableVersion(long last) {
-        long opening = bisect(position, last, version -> !canResumeAt(position, version));
-        return bisect(position, canResumeAt(opening, last) ? opening : last, version -> canResumeAt(version, last));
+        long from = position;
+        long end = endOfInvalidRange(from, last);
+        while (end < last && !canResumeAt(end, last)) {
+            from = end;
+            end = endOfInvalidRange(from, last);
+        }
+        return bisect(from, end, version -> canResumeAt(version, last));
+    }
+
+    /** Returns the opening that has invalidated {@code cursor}, or the beginning of the log if the cursor is older than that. */
+    private long endOfInvalidRange(long cursor, long last) {
+        return canResumeAt(cursor, cursor + 1)
+                ? bisect(cursor, last, version -> !canResumeAt(cursor, version))
+                : bisect(cursor, last, version -> canResumeAt(version, version + 1));
     }
 
     /** Returns the first version above {@code after} that satisfies {@code condition}, which is assumed to hold from there up to {@code last}. */
