@@ -1,11 +1,18 @@
 package io.nokv.sim.cluster;
 
+import static io.nokv.sim.store.StoreRulebook.rule;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.base.port.Promise;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.client.CommitAnswer;
 import io.nokv.sim.Seeds;
 import io.nokv.sim.cluster.ClusterStory.Scenario;
+import io.nokv.sim.cluster.SimCalls.Message;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks the checks: each planted bug must break the expected rule within a bounded number of seeds. {@code -Dnokv.sim.bug=REGEX} selects bugs. */
 @Tag(Tier.INTEGRATION)
 class ClusterPlantedBugsTest {
-    /** Fewer than one seed in a hundred reveals STATUS_DOES_NOT_WAIT, so a shorter search would fail by chance. */
+    /** A search ends at the first seed that reveals its bug. */
     private static final int MAX_SEEDS = Integer.getInteger("nokv.sim.seeds", 1_500);
 
     /** The bugs that almost every seed reveals: in the commit protocol, in reads, in garbage collection, in caches and in replication. */
@@ -37,7 +44,6 @@ class ClusterPlantedBugsTest {
             TIMESTAMPS_FROM_THE_CLOCK;     KEYS; the order of timestamps
             TIMESTAMP_BEFORE_PREWRITE;     KEYS; the finality of reads|durability|isolation
             READS_WITHOUT_LEASE;           KEYS; the finality of reads|the order of timestamps|a complete change log
-            STATUS_DOES_NOT_WAIT;          KEYS; the finality of reads|the version of a backup|a complete list of changed keys
             READERS_CHECK_ONE_LOCK;        COUNTERS; the finality of reads|the version of a backup
             LOCKS_RESERVE_NOTHING;         COUNTERS; the bound of a counter
             SETS_ARE_SHARED;               COUNTERS; the finality of reads|the bound of a counter
@@ -60,6 +66,35 @@ class ClusterPlantedBugsTest {
             """)
     void isFound(PlantedBug bug, Scenario scenario, String rules) {
         requireFound("isFound", bug, scenario, rules);
+    }
+
+    /** Fewer than one random story in a hundred has this race, so a script forces it. */
+    @Test
+    void aStatusThatDoesNotWaitIsFoundByTheFirstSeed() {
+        String method = "aStatusThatDoesNotWaitIsFoundByTheFirstSeed";
+        Seeds.run(ClusterPlantedBugsTest.class, method, 1,
+                (seed, replay) -> readLockWhileTimestampIsInFlight(PlantedBug.NONE, seed, replay));
+        BugSearch.requireFound(ClusterPlantedBugsTest.class, method, PlantedBug.STATUS_DOES_NOT_WAIT,
+                "the finality of reads", 1,
+                (seed, replay) -> readLockWhileTimestampIsInFlight(PlantedBug.STATUS_DOES_NOT_WAIT, seed, replay));
+    }
+
+    /** Reads a locked key at a version that includes the lock's commit timestamp, before and after that timestamp has reached the transaction's home. */
+    private static void readLockWhileTimestampIsInFlight(PlantedBug bug, long seed, String replay) {
+        ThreeRegions.run(bug, seed, replay, c -> {
+            Promise<Message> issued = c.holdCommitTimestamp(ThreeRegions.A_LEADER);
+            Promise<CommitAnswer> commit = c.increment(ThreeRegions.CLIENT, "a1", "a2", "b1");
+            Message timestamp = c.await(issued);
+            Timestamp version = c.version(ThreeRegions.OTHER_CLIENT);
+            Promise<List<Long>> read = c.read(ThreeRegions.OTHER_CLIENT, version, "b1");
+            c.cluster.pause(100 * SimulatedCluster.MILLI);
+
+            timestamp.release();
+            assertFalse(c.committed(commit).isAfter(version));
+            List<Long> before = c.await(read);
+            List<Long> after = c.await(c.read(ThreeRegions.OTHER_CLIENT, version, "b1"));
+            rule(before.equals(after), "the finality of reads", "b1 was " + before + " and is " + after);
+        });
     }
 
     private static void requireFound(String method, PlantedBug bug, Scenario scenario, String rules) {

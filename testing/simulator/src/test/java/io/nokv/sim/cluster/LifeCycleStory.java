@@ -5,6 +5,7 @@ import static io.nokv.sim.cluster.SimulatedCluster.MILLI;
 import static io.nokv.sim.cluster.SimulatedCluster.SECOND;
 import static io.nokv.sim.store.StoreRulebook.rule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -184,8 +185,7 @@ final class LifeCycleStory {
         long directory = ledger.directories().get(random.nextInt(DIRECTORIES));
         List<Long> voters = Replicas
                 .voters(cluster.regionOf(random.chance(0.3) ? Bytes.EMPTY : MountKeys.of(directory)));
-        List<Long> partial = voters.stream().filter(id -> !hasEveryRegion(id)).toList();
-        long lagging = partial.get(random.nextInt(partial.size()));
+        long lagging = voters.get(random.nextInt(voters.size()));
         List<Long> lost = voters.stream().filter(id -> id != lagging).toList();
         List<Long> survivors = machines().stream().filter(id -> !lost.contains(id)).toList();
         ledger.start();
@@ -266,9 +266,11 @@ final class LifeCycleStory {
 
     private Ledger beginSpread() {
         SpreadMount mount = new SpreadMount(cluster, DIRECTORIES);
-        // The coordinator balances bytes, not numbers of replicas, so one node may keep a replica of each of these small regions.
-        assertTrue(machines().stream().filter(this::hasEveryRegion).count() <= 1,
-                () -> "the regions are not spread" + stores.state());
+        // The coordinator balances bytes, not numbers of replicas, so it may leave one node with a replica of each of these small regions.
+        List<Long> whole = machines().stream().filter(this::hasEveryRegion).toList();
+        assertTrue(whole.size() <= 1, () -> "the regions are not spread" + stores.state());
+        whole.forEach(mount::moveOneReplicaFrom);
+        machines().forEach(id -> assertFalse(hasEveryRegion(id), "node " + id + " has every region"));
         return new Ledger(cluster, mount.directories());
     }
 

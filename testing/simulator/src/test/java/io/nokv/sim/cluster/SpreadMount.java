@@ -5,14 +5,19 @@ import static io.nokv.sim.namespace.Clients.MOUNT;
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.members.Member;
 import io.nokv.control.regions.Boundary;
+import io.nokv.control.regions.Replicas;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.runtime.KeyPosition;
 import io.nokv.kv.layout.VersionedKey;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.PeerChange;
 import io.nokv.sim.store.StoreMachine;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -58,8 +63,52 @@ final class SpreadMount {
         }
         cluster.request("scheduling is paused",
                 coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
+        awaitMoves();
+    }
+
+    private void awaitMoves() {
         cluster.await("the last moves have ended", () -> cluster.stores().notConverged() == null
                 && cluster.leaders().size() == cluster.stores().leaders().size());
+    }
+
+    /** Moves one replica from {@code node}, which must have every region, to the store with the fewest replicas. */
+    void moveOneReplicaFrom(long node) {
+        long target = Collections
+                .min(cluster.stores().machines(), Comparator.comparingInt(machine -> machine.store().regions().size()))
+                .id();
+        byte[] key = directories.stream().map(MountKeys::of).filter(each -> regionOf(each).peerOn(target) == null)
+                .findFirst().orElseThrow();
+        // The coordinator completes moves even while it is paused, and may remove another voter. The loop then starts another move.
+        cluster.await("node " + node + " has given up a replica", () -> {
+            RegionDescriptor region = regionOf(key);
+            List<Long> others = Replicas.voters(region).stream().filter(id -> id != node).toList();
+            long leader = cluster.awaitLeader(key).process().id();
+            if (region.peerOn(node) == null) {
+                return true;
+            } else if (leader == node) {
+                cluster.tryTransfer(key, others.getFirst());
+            } else {
+                List<Long> learners = Replicas.learners(region);
+                List<PeerChange> changes = learners.isEmpty()
+                        ? List.of(new PeerChange.AddLearner(storeOutside(region)))
+                        : List.of(new PeerChange.Promote(learners.getFirst()), new PeerChange.Remove(node));
+                cluster.settles(cluster.stores().machine(leader).store().changePeers(region.header(), changes),
+                        SimulatedCluster.SECOND);
+            }
+            return false;
+        });
+        awaitMoves();
+        cluster.pause(SimulatedCluster.SECOND);
+    }
+
+    private long storeOutside(RegionDescriptor region) {
+        return cluster.stores().machines().stream().filter(machine -> region.peerOn(machine.id()) == null)
+                .min(Comparator.comparingInt(machine -> machine.store().regions().size())).orElseThrow().id();
+    }
+
+    private RegionDescriptor regionOf(byte[] key) {
+        SimulatedCluster.Leader leader = cluster.awaitLeader(key);
+        return cluster.stores().machine(leader.process().id()).store().status(leader.region().region().id()).region();
     }
 
     static Mutation mkdir(long parent, String name) {

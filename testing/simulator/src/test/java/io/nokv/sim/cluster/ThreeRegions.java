@@ -77,6 +77,15 @@ final class ThreeRegions {
         });
     }
 
+    static void run(PlantedBug bug, long seed, String replay, Consumer<ThreeRegions> script) {
+        World world = new World(seed, Knobs.calm(), replay, null);
+        ThreeRegions regions = new ThreeRegions(world, KvOptions.defaults(), bug);
+        world.run(() -> {
+            regions.begin();
+            script.accept(regions);
+        });
+    }
+
     /** @param silentDeaths see {@link SimCalls#silentDeaths} */
     static void run(long seed, KvOptions options, double silentDeaths, Consumer<ThreeRegions> script) {
         World world = new World(seed, Knobs.calm(), "run the test again", null);
