@@ -1,7 +1,6 @@
 package io.nokv.system.answers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.testing.SourceTree;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * SQLite's sqllogictest against temporary tables. An answer is right if the file or PostgreSQL has it; a rejected query is unanswered.
+ * SQLite's sqllogictest against temporary tables. A result is right if the file or PostgreSQL has it. An error must have PostgreSQL's SQLSTATE.
  * {@code -Dnokv.queries} is the number of queries that are drawn from each file, and {@code -Dnokv.files} the size of the sample of files.
  */
 final class SqlLogicTest {
@@ -36,6 +35,7 @@ final class SqlLogicTest {
 
     private final Random random = new Random(SEED);
     private final List<String> wrong = new ArrayList<>();
+    /** The number of queries that both systems reject, by error. */
     private final Map<String, Integer> rejected = new TreeMap<>();
     private int asked;
     private int answered;
@@ -62,7 +62,7 @@ final class SqlLogicTest {
             run(LogicScript.read("test/select" + number + ".test"));
         }
         assertEquals(List.of(), wrong, "seed " + SEED);
-        assertTrue(answered >= 0.95 * asked, () -> "seed " + SEED + ": " + answered + " of " + asked + "; " + rejected);
+        assertEquals(Map.of(), rejected, "seed " + SEED);
     }
 
     @Test
@@ -88,11 +88,7 @@ final class SqlLogicTest {
                 LogicScript.Step step = script.steps().get(i);
                 if (!step.isQuery()) {
                     pending.add(step);
-                    if (!execute(nokv, step).equals(step.expected())) {
-                        rejected.merge("the rest of " + script.name() + " after " + step.sql(), 1, Integer::sum);
-                        asked += (int) Math.min(wanted, left);
-                        break;
-                    }
+                    assertEquals(step.expected(), execute(nokv, step), () -> script.name() + ": " + step.sql());
                 } else if (random.nextLong(left--) < wanted) {
                     wanted--;
                     check(step, nokv, postgres, pending);
@@ -113,10 +109,10 @@ final class SqlLogicTest {
         pending.forEach(statement -> execute(postgres, statement));
         pending.clear();
         List<String> theirs = execute(postgres, query);
-        // Allowed: rejected-statements
-        if (isFailure(ours) && !ours.getLast().startsWith("XX")) {
-            rejected.merge(isFailure(theirs) ? "also by PostgreSQL" : ours.getLast(), 1, Integer::sum);
-        } else if (ours.equals(theirs)) {
+        if (isFailure(ours) && isFailure(theirs) && sqlState(ours).equals(sqlState(theirs))
+                && !sqlState(ours).startsWith("XX")) {
+            rejected.merge(ours.getLast(), 1, Integer::sum);
+        } else if (!isFailure(ours) && ours.equals(theirs)) {
             answered++;
         } else {
             wrong.add("\n" + query.sql() + "\ngives " + ours + ", PostgreSQL " + theirs + ", the file "
@@ -126,6 +122,10 @@ final class SqlLogicTest {
 
     private static boolean isFailure(List<String> answer) {
         return answer.size() == 2 && answer.getFirst().equals("error");
+    }
+
+    private static String sqlState(List<String> failure) {
+        return failure.getLast().substring(0, failure.getLast().indexOf(' '));
     }
 
     private static List<String> execute(Connection connection, LogicScript.Step step) {

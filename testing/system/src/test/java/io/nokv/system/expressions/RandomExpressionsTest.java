@@ -108,11 +108,6 @@ final class RandomExpressionsTest {
         System.out.println(summary());
         assertTrue(differences.isEmpty(),
                 () -> differences.size() + " differences; the first is\n" + differences.iterator().next());
-        for (Map<Sessions.Verdict, Long> counts : List.of(withLiterals, withParameters)) {
-            // A short run may meet a few rejections by chance.
-            long rejected = counts.getOrDefault(Sessions.Verdict.REJECTED, 0L);
-            assertTrue(rejected <= 3 || rejected * 99 < counts.get(Sessions.Verdict.SAME), this::summary);
-        }
     }
 
     static int port(String address) {

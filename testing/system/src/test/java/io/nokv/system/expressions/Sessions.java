@@ -21,7 +21,9 @@ final class Sessions implements AutoCloseable {
         /** PostgreSQL rejects the statement, and NoKV does too or accepts it as an extension. */
         INVALID,
         /** PostgreSQL reports a number out of range or a division by zero where NoKV answers. */
-        UNCHECKED, REJECTED, WRONG, INTERNAL
+        UNCHECKED,
+        /** NoKV rejects the statement for a known reason. Any other rejection is {@link #WRONG}. */
+        REJECTED, WRONG, INTERNAL
     }
 
     record Outcome(Node.Call statement, Node.Sql sql, Result nokv, Result postgres, Verdict verdict) {
@@ -59,10 +61,7 @@ final class Sessions implements AutoCloseable {
 
     Outcome compare(Node.Call statement, boolean overJdbc, boolean binary) throws IOException {
         Node.Sql sql = Node.Sql.of(statement);
-        List<WireClient.Bound> parameters = new ArrayList<>();
-        for (Node.Parameter parameter : sql.parameters()) {
-            parameters.add(bind(parameter, overJdbc, binary));
-        }
+        List<WireClient.Bound> parameters = bind(sql, overJdbc, binary);
         // The dialects return some values in different types, whose binary forms cannot be compared.
         boolean binaryResults = binary && dialect == Dialect.POSTGRESQL;
         postgres.send(sql.postgres(), parameters, binaryResults);
@@ -71,8 +70,47 @@ final class Sessions implements AutoCloseable {
         }
         Result actual = overJdbc ? jdbc.run(sql) : wire.receive();
         Result expected = postgres.receive();
-        return new Outcome(statement, sql, actual, expected,
-                judge(actual, expected, new Agreement(dialect, zone, overJdbc, binaryResults)));
+        Verdict verdict = judge(actual, expected, new Agreement(dialect, zone, overJdbc, binaryResults));
+        // Allowed: rejected-statements
+        if (verdict == Verdict.REJECTED && !ExpectedRejection.includes(sql, actual)
+                && !hasFailingSubexpression(statement, actual, overJdbc)
+                && !(overJdbc && needsParameterTypes(statement, actual))) {
+            verdict = Verdict.WRONG;
+        }
+        return new Outcome(statement, sql, actual, expected, verdict);
+    }
+
+    /** Returns whether PostgreSQL has skipped a subexpression that gives the same data exception when it is selected alone. */
+    private boolean hasFailingSubexpression(Node.Call statement, Result failure, boolean overJdbc) throws IOException {
+        // Allowed: unevaluated-errors
+        if (failure.state().startsWith("22")) {
+            for (Node.Call part : StatementGenerator.subexpressions(statement)) {
+                Node.Sql sql = Node.Sql.of(part);
+                postgres.send(sql.postgres(), bind(sql, overJdbc, false), false);
+                if (failure.state().equals(postgres.receive().state())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a type error disappears when the parameters' types are declared. JDBC prepares a statement before it has them. */
+    private boolean needsParameterTypes(Node.Call statement, Result failure) throws IOException {
+        Node.Sql sql = Node.Sql.of(statement);
+        if (sql.parameters().isEmpty() || !Set.of("42804", "42883").contains(failure.state())) {
+            return false;
+        }
+        wire.send(sql.nokv(), bind(sql, true, false), false);
+        return !wire.receive().failed();
+    }
+
+    private List<WireClient.Bound> bind(Node.Sql sql, boolean overJdbc, boolean binary) throws IOException {
+        List<WireClient.Bound> parameters = new ArrayList<>();
+        for (Node.Parameter parameter : sql.parameters()) {
+            parameters.add(bind(parameter, overJdbc, binary));
+        }
+        return parameters;
     }
 
     private WireClient.Bound bind(Node.Parameter parameter, boolean overJdbc, boolean binary) throws IOException {
@@ -102,7 +140,6 @@ final class Sessions implements AutoCloseable {
                     : Verdict.INVALID;
         }
         if (nokv.failed()) {
-            // Allowed: rejected-statements
             return Verdict.REJECTED;
         }
         return agreement.holds(nokv, postgres) ? Verdict.SAME : Verdict.WRONG;

@@ -95,11 +95,15 @@ final class StatementGenerator {
 
     /** Returns simpler statements: each operand on its own, and the statement with an operand replaced by one of its own or by a literal. */
     static List<Node.Call> simplifications(ExpressionGrammar grammar, Node.Call statement) {
-        List<Node.Call> simpler = new ArrayList<>();
-        ExpressionGrammar.Form select = statement.form().template().contains("entries") ? SELECT_FROM : SELECT;
-        calls(statement).skip(1).forEach(call -> simpler.add(new Node.Call(select, List.of(call), true)));
+        List<Node.Call> simpler = new ArrayList<>(subexpressions(statement));
         simpler.addAll(replacements(grammar, statement));
         return simpler;
+    }
+
+    /** Returns a statement for each subexpression, which selects only that. */
+    static List<Node.Call> subexpressions(Node.Call statement) {
+        ExpressionGrammar.Form select = statement.form().template().contains("entries") ? SELECT_FROM : SELECT;
+        return calls(statement).skip(1).map(call -> new Node.Call(select, List.of(call), true)).toList();
     }
 
     private static Stream<Node.Call> calls(Node node) {
