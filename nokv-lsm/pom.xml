@@ -43,7 +43,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Test fixtures, for the measurements of the benchmark module. -->
+        <!-- Test fixtures, for the tests of other modules and the benchmarks. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>

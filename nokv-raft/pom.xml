@@ -18,7 +18,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Test fixtures, for the measurements of the benchmark module. -->
+        <!-- Test fixtures, for the system tests and the benchmarks. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>

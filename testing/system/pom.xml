@@ -31,6 +31,7 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-test-postgres</artifactId><version>${project.version}</version><scope>test</scope></dependency>

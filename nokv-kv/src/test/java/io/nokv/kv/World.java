@@ -14,6 +14,7 @@ import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.StoredRow;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class World implements AutoCloseable {
                 return (millis.get() + stepped.get()) * 1_000_000L;
             }
         };
-        Vfs machine = disk.machine();
+        Vfs machine = new MachineVfs(disk);
         Vfs vfs = over == null ? machine : over.of(machine);
         kv = LocalKv.open("data", engineOptions, options, new Ports(clock, entropy(), scheduler, vfs));
         kv.protect(DurableHolds.NONE);

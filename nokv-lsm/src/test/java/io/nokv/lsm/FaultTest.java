@@ -10,6 +10,7 @@ import io.nokv.base.vfs.ForwardingVfs;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Tier;
 import java.nio.ByteBuffer;
@@ -232,7 +233,7 @@ class FaultTest {
                     MemVfs.failWriteback(file, new NokvException(FailureCode.IO_ERROR, "injected"));
                 }
                 Engine next = Engine.open("db", OPTIONS,
-                        TestWorld.ports(disk.machine(), new StepScheduler(random)));
+                        TestWorld.ports(new MachineVfs(disk), new StepScheduler(random)));
                 next.write(put("next"), Durability.FSYNC);
                 disk.crash(random);
                 try (Engine last = Engine.open("db", OPTIONS, TestWorld.ports(disk, new StepScheduler(random)))) {
@@ -256,7 +257,7 @@ class FaultTest {
                     }
                 }
                 Engine engine = Engine.open("new", OPTIONS,
-                        TestWorld.ports(disk.machine(), new StepScheduler(random)));
+                        TestWorld.ports(new MachineVfs(disk), new StepScheduler(random)));
                 long tables = disk.list("copy").stream().filter(name -> name.endsWith(".sst")).count();
                 for (int i = 0; i < tables; i++) {
                     assertEquals("injected", assertThrows(NokvException.class,

@@ -11,6 +11,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Entropy;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class OpenOnFullDeviceTest {
     /** Returns a store with rows in tables and in the log, after a power cut. */
     private static MemVfs crashedStore(Entropy random) {
         MemVfs disk = new MemVfs();
-        Engine engine = open(disk.machine(), random);
+        Engine engine = open(new MachineVfs(disk), random);
         for (int i = 0; i < ROWS; i++) {
             put(engine, Family.DEFAULT, TestWorld.b("key-" + i));
             if (i == ROWS / 2) {
@@ -55,7 +56,7 @@ class OpenOnFullDeviceTest {
             // Calls 1 and 2 create the directory and the lock file, which this store has.
             for (long fullFrom = 3;; fullFrom++) {
                 MemVfs disk = crashedStore(random);
-                FaultVfs full = new FaultVfs(disk.machine(), FaultVfs.Fault.FULL, fullFrom);
+                FaultVfs full = new FaultVfs(new MachineVfs(disk), FaultVfs.Fault.FULL, fullFrom);
                 Engine engine = open(full, random);
                 assertHasEveryRow(engine);
                 if (!engine.isEndedByFullDevice()) {

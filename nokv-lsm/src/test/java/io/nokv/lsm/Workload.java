@@ -9,6 +9,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.lsm.transfer.Checkpoint;
 import io.nokv.lsm.transfer.Export;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import java.util.ArrayList;
 import java.util.List;
@@ -331,7 +332,7 @@ final class Workload {
         boolean cut = random.nextInt(2) == 0;
         for (int opening = 0; opening < 2; opening++) {
             stream.opening();
-            Engine engine = Engine.open(DIRECTORY, options, TestWorld.ports(vfs.machine(), scheduler));
+            Engine engine = Engine.open(DIRECTORY, options, TestWorld.ports(new MachineVfs(vfs), scheduler));
             try {
                 stream.check(engine.visibleSequence());
                 stream.settle();

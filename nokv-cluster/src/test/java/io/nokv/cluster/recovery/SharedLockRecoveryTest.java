@@ -40,7 +40,7 @@ class SharedLockRecoveryTest {
 
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
     private final Engine engine = Engine.open("db", LocalKv.optionsOf(EngineOptions.defaults(), new VersionFilter()),
-            new Ports(new ManualClock(), new SystemEntropy(), scheduler, new MemVfs().machine()));
+            new Ports(new ManualClock(), new SystemEntropy(), scheduler, new MemVfs()));
 
     @BeforeEach
     void storeLocks() {

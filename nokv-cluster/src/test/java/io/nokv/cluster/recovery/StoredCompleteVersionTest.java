@@ -26,7 +26,7 @@ class StoredCompleteVersionTest {
     private final ManualClock clock = new ManualClock();
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
     private final Engine engine = Engine.open("db", EngineOptions.defaults(),
-            new Ports(clock, new SystemEntropy(), scheduler, new MemVfs().machine()));
+            new Ports(clock, new SystemEntropy(), scheduler, new MemVfs()));
 
     @AfterEach
     void close() {

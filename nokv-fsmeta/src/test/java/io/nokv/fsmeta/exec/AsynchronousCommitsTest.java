@@ -30,6 +30,7 @@ import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Await;
 import java.lang.reflect.Proxy;
@@ -93,7 +94,7 @@ class AsynchronousCommitsTest {
 
     @BeforeEach
     void open() {
-        disk = new HeldDisk(medium.machine());
+        disk = new HeldDisk(new MachineVfs(medium));
         Ports ports = new Ports(clock, new SeededEntropy(1), scheduler, disk);
         runner = KvTxnRunner.open("data", EngineOptions.defaults(), KvOptions.defaults(), ports);
         namespace = NamespaceExecutor.start(runner, ports, ExecutorOptions.DEFAULT);

@@ -20,6 +20,7 @@ import io.nokv.kv.gc.DurableHolds;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +72,7 @@ class AgainstReferenceTest {
         }
         return KvTxnRunner.open("data", EngineOptions.defaults().withMemtableBytes(1 << 16),
                 KvOptions.defaults().withBufferedWrites(1),
-                new Ports(clock, entropy, scheduler, disk.machine()));
+                new Ports(clock, entropy, scheduler, new MachineVfs(disk)));
     }
 
     private String where() {

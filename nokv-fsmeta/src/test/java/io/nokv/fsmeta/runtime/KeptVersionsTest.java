@@ -24,6 +24,7 @@ import io.nokv.lsm.Cursor;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -80,7 +81,7 @@ class KeptVersionsTest {
 
     /** Among active servers, the test uses one that does not lead, and the leader reads the versions as it does those of snapshots. */
     private void open() {
-        Ports ports = new Ports(clock, new SeededEntropy(1), scheduler, disk.machine());
+        Ports ports = new Ports(clock, new SeededEntropy(1), scheduler, new MachineVfs(disk));
         runner = switch (store) {
             case ENGINE -> KvTxnRunner.open("data", EngineOptions.defaults().withMemtableBytes(1 << 16),
                     KvOptions.defaults(), ports);

@@ -19,6 +19,7 @@ import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.raft.core.ReplicaOptions;
 import io.nokv.raft.region.KeyRange;
@@ -67,11 +68,11 @@ public final class MemoryNode implements KvNode.Host {
     /** Opens the disk of this stopped node as that of a single server. */
     LocalKv openAlone() {
         return LocalKv.open("db", EngineOptions.defaults(), options,
-                new Ports(new SystemClock(), new SystemEntropy(), scheduler, disk.machine()));
+                new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MachineVfs(disk)));
     }
 
     void start() {
-        ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, disk.machine());
+        ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MachineVfs(disk));
         RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), scheduler);
         VersionFilter filter = new VersionFilter();
         EngineOptions small = EngineOptions.defaults().withMemtableBytes(1 << 20);

@@ -43,7 +43,7 @@ class RegionEngineTest {
     void aPollForChangedKeysReadsNoTableWithOnlyOlderVersions() {
         try (ThreadScheduler scheduler = new ThreadScheduler(1);
                 Engine engine = Engine.open("db", LocalKv.optionsOf(EngineOptions.defaults(), new VersionFilter()),
-                        new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MemVfs().machine()))) {
+                        new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MemVfs()))) {
             WriteBatch old = new WriteBatch();
             for (int i = 0; i < 2_000; i++) {
                 put(old, "row-" + i, 10);

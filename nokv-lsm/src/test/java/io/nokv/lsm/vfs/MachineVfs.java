@@ -11,14 +11,14 @@ import java.util.function.Supplier;
  * A {@link MemVfs} as one machine sees it until the power is cut; from then on every call throws IO_ERROR, so that threads of what ran on it
  * can do nothing to the files of what is started next. Thread-safe.
  */
-final class MachineVfs extends ForwardingVfs {
+public final class MachineVfs extends ForwardingVfs {
     private final MemVfs disk;
     private final int born;
 
-    MachineVfs(MemVfs disk, int born) {
+    public MachineVfs(MemVfs disk) {
         super(disk);
         this.disk = disk;
-        this.born = born;
+        this.born = disk.powerCycles();
     }
 
     private <T> T powered(Supplier<T> call) {

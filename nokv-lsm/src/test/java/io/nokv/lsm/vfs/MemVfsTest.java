@@ -39,11 +39,11 @@ class MemVfsTest implements VfsConformance {
     @Test
     void aMachineThatLostItsPowerDoesNothingMore() {
         MemVfs disk = new MemVfs();
-        Vfs machine = disk.machine();
+        Vfs machine = new MachineVfs(disk);
         put(machine, "a", 7, 10, true);
         machine.syncDir("");
         disk.crash(new TestWorld.Seeded(1));
-        Vfs next = disk.machine();
+        Vfs next = new MachineVfs(disk);
         List<Executable> calls = List.of(() -> machine.open("new", Vfs.Mode.CREATE_NEW),
                 () -> machine.open("a", Vfs.Mode.READ),
                 () -> machine.makeDirectories("d"), () -> machine.list(""), () -> machine.exists("a"),

@@ -65,7 +65,6 @@ public final class GrpcNet implements Net, AutoCloseable {
     private final StoreAddresses addresses;
     private final Clock clock;
     private final Entropy entropy;
-    private final LinkFaults faults;
     private final EventLoopGroup loops;
     private final ConcurrentSkipListMap<Long, Peer> peers = new ConcurrentSkipListMap<>();
     private final Set<Incoming> calls = ConcurrentHashMap.newKeySet();
@@ -74,6 +73,7 @@ public final class GrpcNet implements Net, AutoCloseable {
     private final LongAdder replaced = new LongAdder();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Inbox inbox;
+    private volatile LinkInterceptor interceptor = LinkInterceptor.NONE;
 
     /** Set once, before {@link #start} returns. */
     private Server server;
@@ -87,7 +87,6 @@ public final class GrpcNet implements Net, AutoCloseable {
         this.addresses = addresses;
         this.clock = clock;
         this.entropy = entropy;
-        this.faults = new LinkFaults(clock, entropy);
         this.loops = new MultiThreadIoEventLoopGroup(options.loops(), new LoopThreads("nokv-raft-net-" + store),
                 NioIoHandler.newFactory());
     }
@@ -180,9 +179,13 @@ public final class GrpcNet implements Net, AutoCloseable {
         return port;
     }
 
-    /** Makes links bad, for tests. */
-    public LinkFaults faults() {
-        return faults;
+    /** Passes all further messages through {@code hook}. */
+    public void intercept(LinkInterceptor hook) {
+        interceptor = hook;
+    }
+
+    LinkInterceptor interceptor() {
+        return interceptor;
     }
 
     public TransportStats stats() {

@@ -29,7 +29,7 @@ final class Inlet {
     void deliver(Frame frame, LaneCounts counts, Runnable after) {
         counts.received(frame);
         inTurn(() -> {
-            if (net.faults().losesFrom(store)) {
+            if (net.interceptor().losesFrom(store)) {
                 counts.dropped(DropReason.FAULT_IN, frame.messages().size());
             } else {
                 handOver(frame, counts);

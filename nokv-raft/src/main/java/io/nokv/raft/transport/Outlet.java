@@ -36,7 +36,6 @@ final class Outlet {
     private final int frameBytes;
     private final int maxMessageBytes;
     private final Clock clock;
-    private final LinkFaults faults;
 
     private final Queue<byte[]> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedMessages = new AtomicInteger();
@@ -64,7 +63,6 @@ final class Outlet {
         this.frameBytes = net.options().frameBytes();
         this.maxMessageBytes = net.options().maxMessageBytes();
         this.clock = net.clock();
-        this.faults = net.faults();
     }
 
     long store() {
@@ -108,8 +106,8 @@ final class Outlet {
             counts.dropped(DropReason.UNREACHABLE, 1);
             return;
         }
-        long hold = faults.holdNanos(store, message.length);
-        if (hold == LinkFaults.LOST) {
+        long hold = net.interceptor().holdNanos(store, message.length);
+        if (hold == LinkInterceptor.LOST) {
             counts.dropped(DropReason.FAULT_OUT, 1);
             return;
         }

@@ -13,8 +13,8 @@
  * until a jittered backoff is over so is everything sent: consensus repeats what matters, and old messages help nobody.
  *
  * <p>Every message that this side knows to be lost is counted under a {@link io.nokv.raft.transport.DropReason}; {@link
- * io.nokv.raft.transport.TransportStats} shows all counters. {@link io.nokv.raft.transport.LinkFaults} makes links bad for
- * tests.
+ * io.nokv.raft.transport.TransportStats} shows all counters. Tests inject faults through a
+ * {@link io.nokv.raft.transport.LinkInterceptor}.
  *
  * <p>Threads: one or a few event loops do everything, delivery to the listener included; none of them waits. Senders touch a
  * queue and wake a loop. A lane belongs to one loop.

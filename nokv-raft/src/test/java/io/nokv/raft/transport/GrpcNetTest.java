@@ -276,7 +276,8 @@ class GrpcNetTest {
         try (Stores stores = new Stores(1, 2)) {
             stores.untilArrived(1, 2);
             stores.untilArrived(2, 1);
-            LinkFaults faults = stores.net(1).faults();
+            LinkFaults faults = new LinkFaults(new SystemClock(), new SystemEntropy());
+            stores.net(1).intercept(faults);
 
             faults.outgoing(2, Fault.CUT);
             stores.net(1).send(1, 2, number(1));

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Makes the links of one store bad, for tests with real processes. Nothing is bad until somebody says so; then each message
  * costs one look at a map. Thread-safe; takes effect with the next message.
  */
-public final class LinkFaults {
+public final class LinkFaults implements LinkInterceptor {
     /**
      * How messages to one store fare.
      *
@@ -59,9 +59,6 @@ public final class LinkFaults {
         }
     }
 
-    /** The answer of {@link #holdNanos} for a message that is lost. */
-    static final long LOST = -1;
-
     private record Bad(Fault fault, AtomicLong freeAtNanos) {}
 
     private final Clock clock;
@@ -69,7 +66,7 @@ public final class LinkFaults {
     private final ConcurrentMap<Long, Bad> outgoing = new ConcurrentHashMap<>();
     private final ConcurrentMap<Long, Boolean> cutIncoming = new ConcurrentHashMap<>();
 
-    LinkFaults(Clock clock, Entropy entropy) {
+    public LinkFaults(Clock clock, Entropy entropy) {
         this.clock = clock;
         this.entropy = entropy;
     }
@@ -103,12 +100,13 @@ public final class LinkFaults {
         return out;
     }
 
-    boolean losesFrom(long store) {
+    @Override
+    public boolean losesFrom(long store) {
         return !cutIncoming.isEmpty() && cutIncoming.containsKey(store);
     }
 
-    /** How long a message of {@code bytes} to {@code store} is held back, or {@link #LOST}. */
-    long holdNanos(long store, int bytes) {
+    @Override
+    public long holdNanos(long store, int bytes) {
         if (outgoing.isEmpty()) {
             return 0;
         }

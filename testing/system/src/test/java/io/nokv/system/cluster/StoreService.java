@@ -6,6 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
@@ -31,6 +33,7 @@ final class StoreService {
     static final int DISK_FULL = 4;
 
     private final ChaosStore node;
+    private final LinkFaults faults = new LinkFaults(new SystemClock(), new SystemEntropy());
 
     private StoreService(ChaosStore node) {
         this.node = node;
@@ -134,7 +137,7 @@ final class StoreService {
     }
 
     private void fault(int what, long store, long share, long delayMicros, StreamObserver<byte[]> out) {
-        LinkFaults faults = node.net().faults();
+        node.net().intercept(faults);
         switch (what) {
             case LINK -> faults.outgoing(store,
                     new LinkFaults.Fault(share / 1e6, delayMicros * 1_000, delayMicros * 1_000, 0));
