@@ -45,7 +45,7 @@ final class WatchScan implements Source {
     /** Implements WATCH_DATABASE, whose argument is a path. */
     static long databaseId(Execution x, Object[] a) {
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        try (Watch watch = x.namespace().watch(path.mount(), path.directory(x.view()).inode(), 0, 1)) {
+        try (Watch watch = x.namespace().watch(path.mount(), path.directory(x.views().current()).inode(), 0, 1)) {
             return watch.databaseId();
         }
     }
