@@ -111,11 +111,11 @@ public final class NamespaceExecutor implements LocalNamespace {
         this.startup = new NamespaceStartup(parts);
         this.feed = parts.feed;
         this.transactions = parts.transactions;
-        this.watches = new Watches(parts.runner, parts.mounts, feed);
-        this.sessions = parts.newSessions();
-        this.locks = parts.newFileLocks();
-        this.indexes = parts.newMountIndexes();
-        this.usageCheck = parts.newUsageCheck();
+        this.watches = parts.watches;
+        this.sessions = parts.sessions;
+        this.locks = parts.fileLocks;
+        this.indexes = parts.indexes;
+        this.usageCheck = parts.usageCheck;
     }
 
     /** Opens the namespace that is in the store: lets garbage collection start, and resumes background work. */
@@ -129,7 +129,7 @@ public final class NamespaceExecutor implements LocalNamespace {
         try {
             executor = new NamespaceExecutor(new NamespaceParts(runner, ports, options));
             if (!runner.isReadOnly()) {
-                executor.startup.resume(options);
+                executor.startup.resume();
             }
             executor.parts.users.start();
             return executor;
@@ -683,7 +683,7 @@ public final class NamespaceExecutor implements LocalNamespace {
             parts.lockWaits.close();
             parts.rowLocks.close();
             sessions.close();
-            parts.counterSeeder.stop();
+            parts.allowances.stop();
             parts.led.close();
             parts.totals.close();
             parts.leases.close();

@@ -24,7 +24,6 @@ import io.nokv.fsmeta.exec.journal.JournalReads;
 import io.nokv.fsmeta.exec.journal.JournalService;
 import io.nokv.fsmeta.exec.journal.JournalWorker;
 import io.nokv.fsmeta.exec.lock.RowLocks;
-import io.nokv.fsmeta.exec.mount.AnchorCleaner;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.JournaledMounts;
@@ -34,7 +33,6 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.quota.Allowances;
-import io.nokv.fsmeta.exec.quota.CounterSeeder;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
@@ -82,6 +80,7 @@ import org.jspecify.annotations.Nullable;
 /** The wiring of one open namespace. Only {@link NamespaceExecutor} holds it; each part receives just the parts that it uses. */
 final class NamespaceParts {
     final TxnRunner runner;
+    final StorePolicies policies;
     final Ports ports;
     /** The value that {@code sync} returns. On a single server it is the version at which the namespace was opened. */
     final long asyncLeader;
@@ -94,7 +93,7 @@ final class NamespaceParts {
     final SubtreeTotals totals;
     final UsageReads usage;
     final Quotas quotas;
-    final CounterSeeder counterSeeder;
+    final Allowances allowances;
     final Snapshots snapshots;
     final SnapshotSchedules schedules;
     final RestoreCompletion restoreCompletion;
@@ -116,56 +115,58 @@ final class NamespaceParts {
     final UploadLeases uploads;
     final BackupHolds holds;
     final BlobCollector collector;
+    final Watches watches;
+    final Sessions sessions;
+    final FileLocks fileLocks;
+    final MountIndexes indexes;
+    final UsageCheck usageCheck;
 
     NamespaceParts(TxnRunner runner, Ports given, ExecutorOptions options) {
         this.runner = runner;
+        policies = StorePolicies.of(runner, options);
         // Every time that is stored is read through this clock, so that it detects each step that affects one.
-        ExpiryClock expiry = new ExpiryClock(given.clock(), runner);
+        ExpiryClock expiry = new ExpiryClock(given.clock(), policies.clockSkew());
         ports = given.withClock(expiry);
-        asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : runner.readVersion();
+        asyncLeader = policies.newAsyncLeader();
         JournaledMounts journaled = new JournaledMounts(runner);
         attempts = new Attempts(runner, ports, options, counters, journaled::markSettings);
         MountSettings settings = new MountSettings(runner);
         mounts = new Mounts(runner, ports, counters, attempts, settings);
         led = new LedMounts(runner, ports.scheduler(), mounts);
-        totals = new SubtreeTotals(runner, ports, options.totals(), attempts, led, this::countInodes);
+        totals = new SubtreeTotals(runner, ports, options.totals(), policies.walkedEntries(), attempts, led,
+                this::countInodes);
         usage = new UsageReads(runner, totals);
         UsageConversion conversion = new UsageConversion(runner, ports.scheduler(), attempts, usage);
-        Allowances allowances = new Allowances(runner, ports, attempts, counters);
+        allowances = policies.newAllowances(ports, attempts, counters);
         UsageCommits usageCommits = new UsageCommits(runner, allowances, usage, conversion);
-        counterSeeder = new CounterSeeder(runner, ports.scheduler(), attempts, allowances);
-        leases = new JobLeases(runner, ports, attempts);
-        numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options);
+        leases = policies.newJobLeases(ports, attempts);
+        numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options, policies.numbering());
         quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion, allowances);
         snapshots = new Snapshots(runner, expiry, attempts, mounts, led);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
         schedules = new SnapshotSchedules(runner, expiry, attempts, mounts, led, snapshots, users);
-        restoreCompletion = new RestoreCompletion(runner, ports, attempts);
-        AnchorCleaner.register(runner, attempts, led);
+        restoreCompletion = new RestoreCompletion(runner, ports, attempts, policies.numbering());
         AncestorCache ancestors = new AncestorCache(runner);
         TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());
-        rowLocks = new RowLocks(runner, ports, attempts, mounts);
+        rowLocks = policies.newRowLocks(ports, attempts, mounts);
         JournalWorker journalWorker = new JournalWorker(runner, ports, expiry, attempts, mounts, journaled, led);
         JournalReads journalReads = new JournalReads(runner, ports, counters, mounts, journaled, journalWorker);
         journals = new JournalService.Parts(runner, ports, attempts, mounts, rowLocks, journalWorker, journalReads,
                 new Claims(runner, ports.clock(), journalReads));
         asynchronous = new AsynchronousChanges(ports.scheduler());
-        feed = new ChangeFeeds(runner, ports, options.watchEvents(), options.watchBytes());
+        feed = policies.newChangeFeeds(ports);
+        DirectoryCache directories = policies.newDirectoryCache();
         changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, journaled, mounts, numbers,
-                usageCommits,
-                quotas,
-                trash, ancestors,
-                lockWaits, led, totals, this::isRestoring);
+                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, this::isRestoring);
         columns = ColumnCache.open(runner, given, options);
-        viewSources = new ViewSources(mounts, quotas, snapshots, trash,
-                new DirectoryCache(runner, options.ancestorCacheBytes()),
-                ancestors, changeSets.liveSessions, changeSets.horizons, totals,
+        viewSources = new ViewSources(mounts, quotas, snapshots, trash, directories, ancestors, changeSets.liveSessions,
+                changeSets.horizons, totals,
                 new AtomicReference<>(columns),
                 ports.memory().prefetches(), journalReads, journals.claims());
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
-                asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.directories(),
+                asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
@@ -175,6 +176,11 @@ final class NamespaceParts {
         uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons);
         holds = new BackupHolds(runner, expiry, attempts, mounts, this::pinnedVersions);
         collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, holds);
+        watches = new Watches(runner, mounts, feed);
+        sessions = new Sessions(runner, ports, mounts, led, transactions);
+        fileLocks = new FileLocks(runner, ports, mounts, led, lockWaits, transactions, restoreCompletion::tokenOffset);
+        indexes = new MountIndexes(runner, ports, mounts, led, transactions);
+        usageCheck = new UsageCheck(runner, ports, mounts, usage, totals, transactions);
     }
 
     private LongStream pinnedVersions(View view, Mounts.Registered mount) {
@@ -199,7 +205,7 @@ final class NamespaceParts {
         }
         long number = mounts.number(runner.latest(), mount);
         runner.awaitDurable();
-        if (version != 0 && leader != asyncLeader && leader != AsynchronousChanges.ALWAYS_DURABLE
+        if (version != 0 && leader != asyncLeader && leader != ReadViews.ALWAYS_DURABLE
                 && !runner.commitLog().hasCommitted(version,
                         annotation -> FeedEvents.concern(annotation, of -> of == number))) {
             throw new NamespaceException(Reason.CHANGES_LOST,
@@ -247,22 +253,6 @@ final class NamespaceParts {
 
     SourceTable newSources(ViewTable.Gate reading, ViewTable.Gate changing) {
         return new SourceTable(runner, attempts, mounts, ports.clock(), reading, changing);
-    }
-
-    Sessions newSessions() {
-        return new Sessions(runner, ports, mounts, led, transactions);
-    }
-
-    FileLocks newFileLocks() {
-        return new FileLocks(runner, ports, mounts, led, lockWaits, transactions, restoreCompletion::tokenOffset);
-    }
-
-    MountIndexes newMountIndexes() {
-        return new MountIndexes(runner, ports, mounts, led, transactions);
-    }
-
-    UsageCheck newUsageCheck() {
-        return new UsageCheck(runner, ports, mounts, usage, totals, transactions);
     }
 
     SubtreeRestore newSubtreeRestore(SubtreeRestore.Trees trees, RestoreRequest request, int atOnce,

@@ -4,7 +4,6 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.exec.change.AclConversion;
 import io.nokv.fsmeta.exec.mount.LegacyConversion;
-import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +16,12 @@ final class NamespaceStartup {
         this.parts = parts;
     }
 
-    void resume(ExecutorOptions options) {
+    void resume() {
         parts.storedHolds.register();
-        if (!parts.runner.isDistributed()) {
-            parts.runner.commitLog().observe(parts.feed::committed);
-        }
+        parts.policies.addWorkers(parts);
         Runnable start = () -> {
             convert();
-            parts.quotas.resume();
-            parts.counterSeeder.start();
-            parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
+            parts.policies.start(parts);
         };
         try {
             start.run();
@@ -38,9 +33,7 @@ final class NamespaceStartup {
             delayedStart.set(start);
             return;
         }
-        if (!parts.runner.isDistributed()) {
-            parts.restores.awaitAtStartup();
-        }
+        parts.policies.awaitRecovery(parts);
     }
 
     private void convert() {

@@ -8,6 +8,9 @@
  * conflict. The transaction and its commit are in {@code io.nokv.fsmeta.runtime}. A {@code SELECT} gets a view of one version, whose scans are
  * in {@code read}.
  *
+ * <p>{@code NamespaceParts} builds the parts of a namespace. {@code StorePolicies} chooses those that differ between a single server and a shared store,
+ * and {@code StoredHolds} tells garbage collection which old versions the rows need.
+ *
  * <p>The subpackages form layers: {@code support}, {@code read}, {@code mount}, {@code quota}, {@code change} and {@code request}, each
  * using only those before it, and above them one package for each feature.
  *

@@ -34,21 +34,31 @@ public final class ChangeFeeds {
     private final Map<Watched, Entry> feeds = new LinkedHashMap<>();
     private boolean closed;
 
+    private ChangeFeeds(FeedResources resources) {
+        this.resources = resources;
+        this.shared = resources.store.commitLog().isFiltered()
+                ? null
+                : new ChangeFeed(resources, null, resources.store.readVersion(), () -> {});
+    }
+
     /**
-     * Creates the feeds. Call it before the first commit.
+     * Creates the feeds of a store that reports all its commits to this process. Call it before the first commit.
      *
      * @param maxCommits the number of commits to keep in memory
      * @param maxBytes the size of the annotations to keep in memory
      */
-    public ChangeFeeds(TxnRunner store, Ports ports, int maxCommits, long maxBytes) {
-        this.resources = new FeedResources(store, ports, maxCommits, maxBytes);
-        this.shared = store.commitLog().isFiltered()
-                ? null
-                : new ChangeFeed(resources, null, store.readVersion(), () -> {});
+    public static ChangeFeeds observing(TxnRunner store, Ports ports, int maxCommits, long maxBytes) {
+        ChangeFeeds feeds = new ChangeFeeds(new FeedResources(store, ports, null, maxCommits, maxBytes));
+        store.commitLog().observe(feeds::committed);
+        return feeds;
     }
 
-    /** Receives a commit from a store that reports its commits. */
-    public void committed(long version, byte[] annotation) {
+    /** Works as {@link #observing}, but the feeds read the change log while they are watched, because other processes commit too. */
+    public static ChangeFeeds pulling(TxnRunner store, Ports ports, int maxCommits, long maxBytes) {
+        return new ChangeFeeds(new FeedResources(store, ports, new FeedPuller(store, ports), maxCommits, maxBytes));
+    }
+
+    private void committed(long version, byte[] annotation) {
         if (shared != null) {
             shared.committed(version, annotation);
         }

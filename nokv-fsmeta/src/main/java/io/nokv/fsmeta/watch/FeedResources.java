@@ -25,10 +25,10 @@ final class FeedResources {
     final LongAdder overflows = new LongAdder();
     final LongAdder expired = new LongAdder();
 
-    FeedResources(TxnRunner store, Ports ports, int maxCommits, long maxBytes) {
+    FeedResources(TxnRunner store, Ports ports, @Nullable FeedPuller puller, int maxCommits, long maxBytes) {
         this.store = store;
         this.ports = ports;
-        this.puller = store.isDistributed() ? new FeedPuller(store, ports) : null;
+        this.puller = puller;
         this.backlogs = ports.memory().sessions().limitedTo(ports.memory().sessions().limitBytes() / 2);
         this.maxCommits = maxCommits;
         this.maxBytes = maxBytes;

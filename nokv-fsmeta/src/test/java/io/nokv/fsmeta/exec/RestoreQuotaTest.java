@@ -20,7 +20,7 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.SubtreeAuthority;
-import io.nokv.fsmeta.exec.mount.JobLeases;
+import io.nokv.fsmeta.exec.mount.StoredJobLeases;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
@@ -253,7 +253,7 @@ class RestoreQuotaTest {
                 new NewInode(FileType.FILE, 0644, 0, 0, 6, 0, null, null));
         assertEquals(Reason.QUOTA_EXCEEDED, refusal(() -> fs.node(1).apply(tooLarge, null)));
         fs.reopen();
-        fs.clock.passMillis(JobLeases.TTL_MILLIS + 1);
+        fs.clock.passMillis(StoredJobLeases.TTL_MILLIS + 1);
         Await.until("the restore to finish", () -> tree(q, version).equals(tree(q, 0)));
         fs.node(0).awaitReclaimed();
         fs.file(scope, "fits", 5);

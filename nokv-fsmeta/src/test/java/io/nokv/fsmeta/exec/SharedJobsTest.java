@@ -9,7 +9,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.exec.mount.JobLeases;
+import io.nokv.fsmeta.exec.mount.StoredJobLeases;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.testing.Await;
@@ -86,7 +86,7 @@ class SharedJobsTest {
     /** Repeats, because the job's node may renew its lease at the wrong moment. */
     private void expireLeases(BooleanSupplier takenOver) {
         Await.until("the job is taken over", () -> {
-            nodes.clock.passMillis(JobLeases.TTL_MILLIS + 1);
+            nodes.clock.passMillis(StoredJobLeases.TTL_MILLIS + 1);
             changeLeader();
             return takenOver.getAsBoolean();
         });

@@ -141,7 +141,7 @@ public final class UserTable implements Users {
     }
 
     private boolean isOutdated() {
-        return runner.isDistributed() && runner.commitLog().lastChange(TOPIC) > known.version;
+        return runner.commitLog().lastChange(TOPIC) > known.version;
     }
 
     private boolean isValidFor(long nanos) {

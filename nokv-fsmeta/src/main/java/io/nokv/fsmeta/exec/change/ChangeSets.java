@@ -12,7 +12,9 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.AncestorCache;
+import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.support.ClockSkew;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
@@ -36,6 +38,8 @@ public final class ChangeSets {
     final SubtreeTotals totals;
     final TrashKnowledge trash;
     final AncestorCache ancestors;
+    final DirectoryCache directories;
+    final ClockSkew skew;
     final LockWaits lockWaits;
     final LedMounts led;
     final Predicate<NamespaceReads> isRestoring;
@@ -50,7 +54,8 @@ public final class ChangeSets {
             ExecutorCounters counters,
             MountSettings settings, JournaledMounts journaled,
             Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
-            AncestorCache ancestors, LockWaits lockWaits, LedMounts led, SubtreeTotals totals,
+            AncestorCache ancestors, DirectoryCache directories, LockWaits lockWaits, LedMounts led,
+            SubtreeTotals totals,
             Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
@@ -64,6 +69,8 @@ public final class ChangeSets {
         this.quotas = quotas;
         this.trash = trash;
         this.ancestors = ancestors;
+        this.directories = directories;
+        this.skew = expiry.skew();
         this.lockWaits = lockWaits;
         this.led = led;
         this.totals = totals;

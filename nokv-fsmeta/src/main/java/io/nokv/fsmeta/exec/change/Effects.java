@@ -22,9 +22,6 @@ import java.util.stream.Stream;
  * moves within a scope cancels out, so it can never fail on that scope's quota.
  */
 public final class Effects {
-    /** A cluster tolerates this difference between the clocks of its nodes. */
-    private static final long MAX_CLOCK_SKEW_NANOS = 1_000_000_000L;
-
     private static final class OnDirectory {
         long entries;
         long subdirectories;
@@ -303,7 +300,7 @@ public final class Effects {
         if (!m.isFuture(before)) {
             return Delta.max(slot, m.nowNs());
         }
-        return m.changes.shared.runner.isDistributed() && before - m.nowNs() < MAX_CLOCK_SKEW_NANOS
+        return m.changes.shared.skew.explains(before - m.nowNs())
                 ? Delta.max(slot, before + 1)
                 : Delta.set(slot, m.nowNs());
     }

@@ -7,7 +7,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.support.Limits;
-import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
@@ -106,8 +105,8 @@ final class Removal {
         }
         InodeBody body = ((DentryRecord.Embedded) dentry.record()).body();
         m.directoryRemoved(inode);
-        if (!m.changes.isReclaiming() && !m.changes.shared.runner.isDistributed()) {
-            m.txn.announce(Topic.ofDirectoryRemoval(m.mount, inode));
+        if (!m.changes.isReclaiming()) {
+            m.changes.shared.directories.removed(m.txn, m.mount, inode);
         }
         m.changes.totals.setParent(m.mount, inode, 0);
         m.txn.delete(Keys.directory(m.mount, inode));

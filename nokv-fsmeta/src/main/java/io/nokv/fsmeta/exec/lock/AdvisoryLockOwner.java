@@ -17,7 +17,6 @@ import java.util.concurrent.locks.Lock;
 final class AdvisoryLockOwner implements AdvisoryLocks, Leaseholder {
     private final RowLocks locks;
     private final Clock clock;
-    private final boolean leased;
     private final long mount;
     private final long owner;
     /** Guards both sets. It is held during a release or reclaim, so that neither overtakes the other. */
@@ -30,10 +29,9 @@ final class AdvisoryLockOwner implements AdvisoryLocks, Leaseholder {
     private volatile long renewedNanos;
     private volatile boolean lost;
 
-    AdvisoryLockOwner(RowLocks locks, Ports ports, boolean leased, long mount, long owner) {
+    AdvisoryLockOwner(RowLocks locks, Ports ports, long mount, long owner) {
         this.locks = locks;
         this.clock = ports.clock();
-        this.leased = leased;
         this.mount = mount;
         this.owner = owner;
         this.mutex = new FairMutex(ports.scheduler());
@@ -113,9 +111,7 @@ final class AdvisoryLockOwner implements AdvisoryLocks, Leaseholder {
 
     @Override
     public boolean isLost() {
-        return count > 0 && (lost
-                || (leased
-                        && clock.monotonicNanos() - renewedNanos > LockLeader.LEASE_NANOS - LockLeader.MARGIN_NANOS));
+        return count > 0 && (lost || locks.mayHaveExpired(clock.monotonicNanos() - renewedNanos));
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  * still empty. A later writer lists the anchor again, and so conflicts with the second. Thread-safe.
  */
 public final class AnchorCleaner {
+    private static final String WORKER = "anchor-cleaner";
     private static final long MIN_WAIT_MILLIS = 2_000;
     private static final long MAX_WAIT_MILLIS = 600_000;
     private static final List<RowKind> KINDS = List.of(RowKind.SESSION_FILE, RowKind.DROP, RowKind.UPLOAD);
@@ -32,14 +33,27 @@ public final class AnchorCleaner {
         this.attempts = attempts;
     }
 
-    /** Adds the cleaner to the work of each mount's leader. A single server needs it too, because it may have been restored from a cluster. */
-    public static void register(TxnRunner runner, Attempts attempts, LedMounts led) {
-        led.worker("anchor-cleaner", new AnchorCleaner(runner, attempts)::pass);
+    /** Adds the cleaner to the work of each mount's leader, for a store in which splits keep adding anchors. */
+    public static void runPeriodically(TxnRunner runner, Attempts attempts, LedMounts led) {
+        AnchorCleaner cleaner = new AnchorCleaner(runner, attempts);
+        led.worker(WORKER, mount -> {
+            View view = runner.latest();
+            cleaner.pass(view, mount.mount());
+            return cleaner.waitNanos(view);
+        });
     }
 
-    private long pass(Mounts.Registered registered) {
-        long mount = registered.mount();
-        View view = runner.latest();
+    /** Adds a cleaner that stops when a mount has only its first anchor. A single server has others only if it was restored from a cluster. */
+    public static void runUntilClean(TxnRunner runner, Attempts attempts, LedMounts led) {
+        AnchorCleaner cleaner = new AnchorCleaner(runner, attempts);
+        led.worker(WORKER, mount -> {
+            View view = runner.latest();
+            return cleaner.pass(view, mount.mount()) ? cleaner.waitNanos(view) : BackgroundRounds.NEVER;
+        });
+    }
+
+    /** Returns whether the mount had other anchors than its first. */
+    private boolean pass(View view, long mount) {
         List<Long> anchors = Anchors.all(view, mount);
         for (long anchor : anchors.subList(1, anchors.size())) {
             if (Anchors.of(runner, mount, Keys.kindEnd(mount, anchor, RowKind.UPLOAD)) != anchor
@@ -47,11 +61,13 @@ public final class AnchorCleaner {
                 remove(mount, anchor);
             }
         }
+        return anchors.size() > 1;
+    }
+
+    private long waitNanos(View view) {
         // The drops of an anchor wait for the retention period, so a shorter interval would gain nothing.
         long retentionMillis = (view.version() - runner.history().retainedFrom()) >> TxnRunner.LOGICAL_BITS;
-        return anchors.size() == 1 && !runner.isDistributed()
-                ? BackgroundRounds.NEVER
-                : TimeUnit.MILLISECONDS.toNanos(Math.clamp(retentionMillis, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS));
+        return TimeUnit.MILLISECONDS.toNanos(Math.clamp(retentionMillis, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS));
     }
 
     private void remove(long mount, long anchor) {

@@ -51,6 +51,7 @@ public final class InodeNumbers {
     private final Scheduler scheduler;
     private final Attempts attempts;
     private final ExecutorOptions options;
+    private final Numbering numbering;
     private final ConcurrentHashMap<Long, FencedWindow> groups = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SpreadGroups> spread = new ConcurrentHashMap<>();
 
@@ -59,7 +60,9 @@ public final class InodeNumbers {
     private final LinkedHashMap<DirectoryKey, Counter> counters = new LinkedHashMap<>(64, 0.75f, true);
     private long forgotten;
 
-    public InodeNumbers(TxnRunner runner, Scheduler scheduler, Attempts attempts, ExecutorOptions options) {
+    public InodeNumbers(TxnRunner runner, Scheduler scheduler, Attempts attempts, ExecutorOptions options,
+            Numbering numbering) {
+        this.numbering = numbering;
         this.runner = runner;
         this.scheduler = scheduler;
         this.attempts = attempts;
@@ -68,7 +71,7 @@ public final class InodeNumbers {
 
     /** Returns the source of numbers for one transaction. */
     public InodeAllocation begin() {
-        return runner.isDistributed() ? new ClaimedAllocation(runner.peers(), this) : new LocalAllocation(this);
+        return numbering.begin(this);
     }
 
     SpreadGroups spread(long mount) {

@@ -108,7 +108,7 @@ public final class LedMounts {
     }
 
     /**
-     * Starts to follow topics and leaderships.
+     * Starts to follow the topics.
      *
      * @param resumes whether to wake the workers for what earlier leaders left unfinished
      */
@@ -125,15 +125,27 @@ public final class LedMounts {
             return;
         }
         long mark = runner.commitLog().lastChange(BACKGROUND);
-        boolean due = backgroundMark.getAndSet(mark) != mark;
-        if (runner.isDistributed()) {
-            for (Tracked state : tracked.values()) {
-                boolean led = state.led;
-                if (runner.leadership().leads(state.key) != led) {
-                    due = true;
-                    if (led) {
-                        state.lost = true;
-                    }
+        if (backgroundMark.getAndSet(mark) != mark) {
+            rounds.wake();
+        }
+    }
+
+    /** Also wakes the workers when a leadership moves. Call before {@link #start} if other processes can lead. */
+    public void followLeadership() {
+        runner.commitLog().onChange(this::checkLeadership);
+    }
+
+    private void checkLeadership() {
+        if (rounds.isClosed()) {
+            return;
+        }
+        boolean due = false;
+        for (Tracked state : tracked.values()) {
+            boolean led = state.led;
+            if (runner.leadership().leads(state.key) != led) {
+                due = true;
+                if (led) {
+                    state.lost = true;
                 }
             }
         }

@@ -31,17 +31,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refills the allowance of a counter, in a transaction of its own. Where a scope has several counters, it first tries a
- * {@linkplain AllowanceTransfers transfer} from one other counter.
+ * Refills the allowance of a counter, in a transaction of its own. The subclasses differ in how they divide the room of a scope among its counters.
  *
- * <p>Otherwise it derives the unassigned part of the limit from all counters and reservations at one version, and puts what it does not need into
- * the pool. Concurrent changes only move amounts between usage, allowances and reservations, so they cannot make that part smaller. Everything else
+ * <p>A full refill derives the unassigned part of the limit from all counters and reservations at one version.
+ * Concurrent changes only move amounts between usage, allowances and reservations, so they cannot make that part smaller. Everything else
  * that could advances the scope's generation, which fails the refill. Thread-safe.
  */
-public final class Allowances {
+public abstract sealed class Allowances permits UndividedAllowances, PooledAllowances {
     /** A refill is skipped without reading other counters if the allowance is this many times the need. */
     static final int AMPLE = 16;
     /** Shares of the usage drift apart when files are created in one region and removed in another. Beyond this they are merged. */
@@ -62,7 +62,7 @@ public final class Allowances {
         record Full(Usage limits, Usage room, long generation) implements Refill {}
     }
 
-    private final TxnRunner runner;
+    final TxnRunner runner;
     private final Attempts attempts;
     private final ExecutorCounters counters;
     /** Keeps the refills of one executor from conflicting with each other. */
@@ -70,12 +70,10 @@ public final class Allowances {
     /** The end of the refill that is running or queued for a counter. */
     private final Map<RowKey.Counter, Promise<Boolean>> pending = new ConcurrentHashMap<>();
     private final Scheduler scheduler;
-    private final AllowanceTransfers transfers;
 
-    public Allowances(TxnRunner runner, Ports ports, Attempts attempts, ExecutorCounters counters) {
+    Allowances(TxnRunner runner, Ports ports, Attempts attempts, ExecutorCounters counters) {
         this.runner = runner;
         this.scheduler = ports.scheduler();
-        this.transfers = new AllowanceTransfers(runner, attempts, counters, ports.entropy());
         this.attempts = attempts;
         this.counters = counters;
         Arrays.setAll(mutexes, _ -> new FairMutex(scheduler));
@@ -84,40 +82,42 @@ public final class Allowances {
     /** Creates the counter of {@code group} if it is missing, and gives it an allowance of at least {@code need} if that fits. */
     Refill refill(long mount, long scope, long group, Usage need) {
         RowKey.Counter id = new RowKey.Counter(mount, group, scope);
-        return inTurn(id, need, _ -> new Refill.Granted(),
-                () -> runner.isDistributed() && raise(id, need) != null
-                        ? new Refill.Granted()
-                        : refillFromAll(id, need));
+        return inTurn(id, need, _ -> new Refill.Granted(), () -> refillAlone(id, need));
     }
 
-    /** Works like {@link #refill}, but reads only a few counters. Returns the counter afterwards, or nothing if their allowances are too small. */
-    Optional<UsageCounter> transfer(RowKey.Counter id, Usage need) {
-        return inTurn(id, need, Optional::of, () -> Optional.ofNullable(raise(id, need)));
-    }
+    /** Refills a counter while no other refill of its scope runs in this executor. */
+    abstract Refill refillAlone(RowKey.Counter id, Usage need);
 
-    /** Divides the free part of a scope's limits among its counters after a revocation, so that no write has to read them all. */
-    void redistribute(long mount, long scope) {
-        if (runner.isDistributed()) {
-            var _ = exclusively(mount, scope,
-                    () -> refillFromAll(new RowKey.Counter(mount, Keys.MOUNT_GROUP, scope), Usage.NONE));
-        }
-    }
+    /** Works like {@link #refill}, but reads only a few counters. Returns the counter afterwards, or nothing if they cannot cover the need. */
+    abstract Optional<UsageCounter> transfer(RowKey.Counter id, Usage need);
 
-    /** Creates the missing counters of {@code groups} in {@code txn}, each with a part of the pool. */
-    void create(Txn txn, long mount, long scope, List<Long> groups) {
-        transfers.create(txn, mount, scope, groups);
-    }
+    /** Prepares the counters of a scope for writes after their allowances were revoked. */
+    abstract void redistribute(long mount, long scope);
 
-    /** A missing counter is created together with those that other threads wait for, so that many new regions cost one transaction. */
-    private @Nullable UsageCounter raise(RowKey.Counter id, Usage need) {
-        return transfers.raise(id, need, pending.keySet().stream()
-                .filter(other -> other.mount() == id.mount() && other.scope() == id.scope()
-                        && runner.leadership().isAvailable(Keys.usageCounter(id.mount(), other.group(), id.scope())))
-                .map(RowKey.Counter::group).sorted().toList());
+    /** Returns whether another process may have recalled an allowance since the version at which a transaction has read it. */
+    abstract boolean mayBeRecalled();
+
+    /** Returns whether a full refill can end without reading the other counters. */
+    abstract boolean needsNoRefill(@Nullable UsageCounter own, Usage need);
+
+    /** Returns the allowance that a full refill aims at. */
+    abstract long share(long room, int counters, boolean isLimited);
+
+    /** Returns how much of the {@code unassigned} room a full refill adds to the counter of group 0, which has the allowance {@code pool}. */
+    abstract long toPool(long pool, long unassigned, long room, boolean isLimited);
+
+    /** Starts the background work, if the allowances have any. */
+    public void start() {}
+
+    public void stop() {}
+
+    /** Returns the counters whose refill is running or queued. */
+    Stream<RowKey.Counter> pending() {
+        return pending.keySet().stream();
     }
 
     /** Runs {@code refill}, unless a concurrent refill of the counter leaves an ample allowance. */
-    private <T> T inTurn(RowKey.Counter id, Usage need, Function<UsageCounter, T> ifAmple, Supplier<T> refill) {
+    <T> T inTurn(RowKey.Counter id, Usage need, Function<UsageCounter, T> ifAmple, Supplier<T> refill) {
         Promise<Boolean> mine = scheduler.promise();
         Promise<Boolean> earlier = pending.putIfAbsent(id, mine);
         if (earlier == null) {
@@ -143,7 +143,7 @@ public final class Allowances {
         return counter != null && covers(counter, need, AMPLE);
     }
 
-    private <T> T exclusively(long mount, long scope, Supplier<T> refill) {
+    <T> T exclusively(long mount, long scope, Supplier<T> refill) {
         FairMutex mutex = mutexes[Math.floorMod(mount + scope, MUTEXES)];
         mutex.acquire();
         try {
@@ -159,7 +159,7 @@ public final class Allowances {
         }
     }
 
-    private Refill refillFromAll(RowKey.Counter id, Usage need) {
+    Refill refillFromAll(RowKey.Counter id, Usage need) {
         AtomicBoolean first = new AtomicBoolean(true);
         return attempts
                 .runContended(txn -> refill(txn, id.mount(), id.scope(), id.group(), need, first.getAndSet(false)))
@@ -169,7 +169,7 @@ public final class Allowances {
     /** @param mayDelete whether to delete abandoned counters. That conflicts with nodes that have stale routes, so only the first attempt does */
     private Refill refill(Txn txn, long mount, long scope, long group, Usage need, boolean mayDelete) {
         UsageCounter own = read(txn, mount, scope, group);
-        if (!runner.isDistributed() && isAmple(own, need)) {
+        if (needsNoRefill(own, need)) {
             return new Refill.Granted();
         }
         QuotaRecord quota = QuotaConfig.read(txn, mount, scope);
@@ -252,8 +252,7 @@ public final class Allowances {
         Map<Long, Long> others = new TreeMap<>();
         all.counters().forEach((at, counter) -> others.put(at, counter.allowance().get(dimension)));
         long own = Objects.requireNonNull(others.remove(group));
-        long share = !runner.isDistributed() && isLimited ? room : room / (2L * all.counters().size());
-        long wanted = Math.max(need, runner.isDistributed() && !isLimited ? Math.min(share, MAX_SHARE) : share);
+        long wanted = Math.max(need, share(room, all.counters().size(), isLimited));
         long unassigned = Math.max(0, room - all.allowed(dimension));
         if (own < Math.max(need, wanted / 4)) {
             long fresh = Math.min(unassigned, wanted - Math.max(0, own));
@@ -273,11 +272,8 @@ public final class Allowances {
                 unassigned -= first;
             }
         }
-        if (runner.isDistributed()) {
-            long pool = Objects.requireNonNull(after.get(Keys.MOUNT_GROUP));
-            // Without a limit, half the room stays unassigned, so that freed space cannot overflow the pool.
-            after.put(Keys.MOUNT_GROUP, pool + (isLimited ? unassigned : Math.clamp(room / 2 - pool, 0, unassigned)));
-        }
+        long pool = Objects.requireNonNull(after.get(Keys.MOUNT_GROUP));
+        after.put(Keys.MOUNT_GROUP, pool + toPool(pool, unassigned, room, isLimited));
         after.forEach((at, allowance) -> store(txn, all, at, dimension, allowance));
     }
 

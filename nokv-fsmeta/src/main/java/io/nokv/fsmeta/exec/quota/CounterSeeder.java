@@ -22,33 +22,30 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * Gives a region that a split has created its counter of the mount's usage, as soon as this node leads it. Its first write then needs no other
  * region. If that does not happen, the first write creates the counter. Thread-safe.
  */
-public final class CounterSeeder {
+final class CounterSeeder {
     private static final System.Logger LOG = System.getLogger(CounterSeeder.class.getName());
     /** The number of counters, and so of regions, in one transaction. */
     private static final int BATCH = 64;
 
     private final TxnRunner runner;
     private final Attempts attempts;
-    private final Allowances allowances;
+    private final AllowanceTransfers transfers;
     private final BackgroundRounds rounds;
     private final NavigableSet<RowKey.Counter> wanted = new ConcurrentSkipListSet<>(
             Comparator.comparingLong(RowKey.Counter::mount).thenComparingLong(RowKey.Counter::group));
 
-    public CounterSeeder(TxnRunner runner, Scheduler scheduler, Attempts attempts, Allowances allowances) {
+    CounterSeeder(TxnRunner runner, Scheduler scheduler, Attempts attempts, AllowanceTransfers transfers) {
         this.runner = runner;
         this.attempts = attempts;
-        this.allowances = allowances;
+        this.transfers = transfers;
         this.rounds = new BackgroundRounds(scheduler, "usage-counters", this::round);
     }
 
-    public void start() {
-        Peers peers = runner.peers();
-        if (peers != null) {
-            peers.whenLeading((mount, start) -> {
-                wanted.add(new RowKey.Counter(mount, CounterPlacement.groupAt(mount, start), Namespace.ROOT_INODE));
-                rounds.wake();
-            });
-        }
+    void start(Peers peers) {
+        peers.whenLeading((mount, start) -> {
+            wanted.add(new RowKey.Counter(mount, CounterPlacement.groupAt(mount, start), Namespace.ROOT_INODE));
+            rounds.wake();
+        });
     }
 
     private long round() {
@@ -91,7 +88,7 @@ public final class CounterSeeder {
                 byte[] row = txn.get(Keys.mount(mount));
                 if (row != null && MountRecord.decode(row).state() == Mount.State.ACTIVE) {
                     txn.check(Keys.mount(mount));
-                    allowances.create(txn, mount, Namespace.ROOT_INODE, missing);
+                    transfers.create(txn, mount, Namespace.ROOT_INODE, missing);
                 }
                 return missing;
             });
@@ -99,7 +96,7 @@ public final class CounterSeeder {
     }
 
     /** Does not wait for a transaction in flight. */
-    public void stop() {
+    void stop() {
         rounds.stop();
     }
 }

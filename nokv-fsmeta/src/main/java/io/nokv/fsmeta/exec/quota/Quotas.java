@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -274,16 +275,19 @@ public final class Quotas {
                 .map(e -> quota(reads.mountName, e.getKey(), e.getValue(), used.get(e.getKey()))).toList();
     }
 
-    /** Converts the usage rows of earlier releases. A single server also finishes interrupted counts before it serves requests. */
-    public void resume() {
+    /** Converts the usage rows of earlier releases, and leaves interrupted counts to the leader of each mount. */
+    public void convertAll() {
+        resume(mount -> conversion.convert(mount.mount(), mount.name()));
+    }
+
+    /** Converts the usage rows of earlier releases, and finishes interrupted counts. */
+    public void maintainAll() {
+        resume(this::maintain);
+    }
+
+    private void resume(Consumer<Mounts.Registered> work) {
         try {
-            for (Mounts.Registered mount : mounts.own(runner.latest())) {
-                if (runner.isDistributed()) {
-                    conversion.convert(mount.mount(), mount.name());
-                } else {
-                    maintain(mount);
-                }
-            }
+            mounts.own(runner.latest()).forEach(work);
         } catch (NokvException e) {
             requireRetryable(NamespaceException.of(e));
         } catch (NamespaceException e) {

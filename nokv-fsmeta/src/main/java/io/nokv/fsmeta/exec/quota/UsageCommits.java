@@ -48,7 +48,7 @@ public final class UsageCommits {
             group = substitute(txn, changes, new RowKey.Counter(mount, group, scope));
         }
         UsageCounter own = counter(txn, changes, mount, scope, group);
-        if (own != null && !allows(own, growth) && runner.isDistributed() && !changes.hasSummed(mount, scope)) {
+        if (own != null && !allows(own, growth) && !changes.hasSummed(mount, scope)) {
             RowKey.Counter id = new RowKey.Counter(mount, group, scope);
             allowances.transfer(id, new Usage(Math.max(0, growth.bytes()), Math.max(0, growth.inodes())))
                     .ifPresent(raised -> changes.refilled(id, raised));
@@ -145,7 +145,7 @@ public final class UsageCommits {
             part.config.noteAmple(id, txn.version());
         }
         // The server cannot repeat a client's own transaction, and other regions may have recalled the allowance that its version shows.
-        boolean mayBeStale = (outdated || (limited && changes.isInteractive() && runner.isDistributed()))
+        boolean mayBeStale = (outdated || (limited && changes.isInteractive() && allowances.mayBeRecalled()))
                 && !need.equals(Usage.NONE);
         if (Allowances.covers(own, need, 1) && !mayBeStale) {
             write(txn, id, change, change.taken(), need);

@@ -2,20 +2,15 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.support.Topic;
-import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitLog;
-import io.nokv.fsmeta.txn.RemoteReads;
-import io.nokv.fsmeta.txn.RowCache;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -28,13 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An entry is outdated once a commit announces the {@linkplain Topic#ofPathComponent topic} of its directory, or the reader's own transaction
  * has changed the directory. The reclaimer announces nothing, so paths through the trash must not use the cache.
  *
- * <p>Only a single server {@linkplain Topic#ofDirectoryRemoval announces} the removal of an empty directory. Other stores check that the last
- * cached directory of a path exists. That proves all directories above it, because numbers are never reused and only empty directories are removed.
- * The model is {@code spec/CachedPaths.tla}.
- *
- * <p>In a distributed store, outdated entries serve as hints, with which a lookup reads its other components in one batch.
+ * <p>The subclasses differ in how they learn that an empty directory was removed. The model is {@code spec/CachedPaths.tla}.
  */
-public final class DirectoryCache {
+public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, SharedDirectoryCache {
     private static final long MIN_BYTES = 7 << 20;
     /** The heap size of a {@link Name} and a {@link Directory}, without the bytes of the name. */
     private static final int ENTRY_BYTES = 80;
@@ -78,13 +69,11 @@ public final class DirectoryCache {
     }
 
     private final TxnRunner runner;
-    private final boolean isDistributed;
     private final BoundedCache<Name, Directory> directories;
 
     /** Creates a cache with a memory limit, which it raises to at least 7 MiB. */
-    public DirectoryCache(TxnRunner runner, long limitBytes) {
+    DirectoryCache(TxnRunner runner, long limitBytes) {
         this.runner = runner;
-        this.isDistributed = runner.isDistributed();
         this.directories = BoundedCache.sharded(Math.max(limitBytes, MIN_BYTES), (name, directory) -> ENTRY_BYTES
                 + name.name.length + (directory.access == null ? 0 : directory.access.bytes()));
     }
@@ -98,11 +87,20 @@ public final class DirectoryCache {
     private boolean isCurrent(long mount, Directory cached, long version) {
         CommitLog log = runner.commitLog();
         return cached.from <= version && (version <= cached.readAt
-                || (log.lastChange(Topic.ofPathComponent(mount, cached.inode)) <= cached.readAt && (isDistributed
-                        || log.lastChange(Topic.ofDirectoryRemoval(mount, cached.inode)) <= cached.readAt)));
+                || (log.lastChange(Topic.ofPathComponent(mount, cached.inode)) <= cached.readAt
+                        && !isKnownRemoved(log, mount, cached.inode, cached.readAt)));
     }
 
-    private static @Nullable Txn writer(NamespaceReads reads) {
+    /** Notes that {@code txn} removes an empty directory. */
+    public abstract void removed(Txn txn, long mount, long directory);
+
+    /** Returns whether a commit after version {@code readAt} may have announced the removal of the directory. */
+    abstract boolean isKnownRemoved(CommitLog log, long mount, long directory, long readAt);
+
+    /** Returns whether a cached directory may be gone in the view of {@code reads}. */
+    abstract boolean mayMissRemovals(NamespaceReads reads);
+
+    static @Nullable Txn writer(NamespaceReads reads) {
         return reads.view instanceof Txn txn && !txn.isReadOnly() ? txn : null;
     }
 
@@ -112,7 +110,7 @@ public final class DirectoryCache {
         return txn != null && txn.written(Keys.inode(reads.mount, directory)) != null;
     }
 
-    private long get(NamespaceReads reads, long parent, byte[] name) {
+    long get(NamespaceReads reads, long parent, byte[] name) {
         long directory = get(reads.mount, parent, name, reads.view.version());
         return directory == 0 || isChangedBy(reads, directory) ? 0 : directory;
     }
@@ -135,7 +133,7 @@ public final class DirectoryCache {
                 break;
             }
         }
-        if (!isDistributed && writer(reads) == null) {
+        if (!mayMissRemovals(reads)) {
             return new CachedAncestors(this, reads, chain, size, false, null);
         }
         List<byte[]> names = List.copyOf(components);
@@ -151,7 +149,7 @@ public final class DirectoryCache {
             if (next != null || reads.view.versionOf(Keys.inode(reads.mount, chain[size])) != 0) {
                 return new CachedAncestors(this, reads, chain, size, name != null, next);
             }
-            directories.put(new Name(reads.mount, chain[size - 1], names.get(size - 1)), Directory.hint(0));
+            putHint(reads.mount, chain[size - 1], names.get(size - 1), 0);
         }
         return new CachedAncestors(this, reads, chain, 0, false, null);
     }
@@ -171,19 +169,27 @@ public final class DirectoryCache {
      * @param isValid whether the lookup has reached it from the root of the mount without entering the trash; otherwise it is only a hint
      */
     void offer(long mount, Found found, long version, boolean isValid) {
-        if (found.version() == 0 || !(isValid || isDistributed)) {
+        if (found.version() == 0) {
             return;
         }
-        Name name = new Name(mount, found.parent(), found.name().bytes());
         if (isValid) {
-            directories.put(name, new Directory(found.inode(), found.version(), version, null));
-        } else if (hint(name) != found.inode()) {
-            directories.put(name, Directory.hint(found.inode()));
+            directories.put(new Name(mount, found.parent(), found.name().bytes()),
+                    new Directory(found.inode(), found.version(), version, null));
+        } else {
+            offerHint(mount, found);
         }
     }
 
-    private long hint(Name name) {
-        Directory cached = directories.get(name);
+    /** Offers an entry that a later lookup cannot rely on. */
+    abstract void offerHint(long mount, Found found);
+
+    void putHint(long mount, long parent, byte[] name, long directory) {
+        directories.put(new Name(mount, parent, name), Directory.hint(directory));
+    }
+
+    /** Returns the directory that last had this name, or 0 if none is cached. */
+    long hint(long mount, long parent, byte[] name) {
+        Directory cached = directories.get(new Name(mount, parent, name));
         return cached == null ? 0 : cached.inode;
     }
 
@@ -214,43 +220,6 @@ public final class DirectoryCache {
      *
      * @param usesCache whether the lookup may take entries and permissions from the cache
      */
-    NamespaceReads prefetch(NamespaceReads reads, long start, Collection<byte[]> components, boolean usesCache) {
-        if (!isDistributed || !Inodes.mayBeDirectory(start)) {
-            return reads;
-        }
-        Identity who = CallContext.current().identity();
-        List<byte[]> keys = new ArrayList<>();
-        if (usesCache && components.isEmpty() && !Inodes.isRoot(start)) {
-            keys.add(Keys.inode(reads.mount, start));
-        }
-        long directory = start;
-        int left = components.size();
-        for (Iterator<byte[]> names = components.iterator(); directory != 0 && left > 0; left--) {
-            byte[] component = names.next();
-            long next = hint(new Name(reads.mount, directory, component));
-            // Below an outdated entry, the walk returns to the cache.
-            if (left == 1 || !usesCache || get(reads, directory, component) == 0) {
-                keys.add(Keys.dentry(reads.mount, directory, FileName.of(component)));
-                if (who != null && !who.isRoot() && !usesCache) {
-                    keys.add(Keys.inode(reads.mount, directory));
-                }
-            }
-            directory = next;
-        }
-        if (directory != 0) {
-            keys.add(Keys.directory(reads.mount, directory));
-        }
-        RemoteReads remote = reads.view instanceof Txn ? reads.remote() : null;
-        if (remote != null) {
-            // The rest of the transaction reads these rows too.
-            remote.prefetch(keys);
-            return reads;
-        }
-        if (keys.size() < 2 || reads.view instanceof Txn) {
-            return reads;
-        }
-        RowCache rows = new RowCache(reads.view);
-        rows.prefetch(keys);
-        return new NamespaceReads(rows, reads.mount, reads.mountName);
-    }
+    abstract NamespaceReads prefetch(NamespaceReads reads, long start, Collection<byte[]> components,
+            boolean usesCache);
 }

@@ -10,12 +10,15 @@ import io.nokv.fsmeta.txn.View;
 
 /** The choice of the view that a read uses. */
 public final class ReadViews {
+    /** The leader that {@code sync} returns on a shared store. Changes made under it are durable when they are answered. */
+    public static final long ALWAYS_DURABLE = 1;
+
     private ReadViews() {}
 
     /** Returns the latest durable version that the current call's context requires. Waits for the caller's asynchronous commits. */
     public static long latestVersion(TxnRunner runner, long asyncLeader) {
         CallContext context = CallContext.current();
-        if (context.asyncLeader() == asyncLeader && !runner.isDistributed()) {
+        if (context.asyncLeader() == asyncLeader && asyncLeader != ALWAYS_DURABLE) {
             return runner.viewAt(runner.ordered().version()).version();
         }
         return context.maxStalenessMillis() == 0 ? runner.readVersion() : at(runner, asyncLeader, 0).version();

@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.exec.content.BlobOwners;
+import io.nokv.fsmeta.exec.mount.Numbering;
 import io.nokv.fsmeta.exec.mount.SkippedNumbers;
 import io.nokv.fsmeta.exec.read.GroupFence;
 import io.nokv.fsmeta.exec.read.MountScan;
@@ -42,12 +43,14 @@ public final class RestoreCompletion {
     private final TxnRunner runner;
     private final Ports ports;
     private final Attempts attempts;
+    private final Numbering numbering;
     private volatile long tokenOffset;
 
-    public RestoreCompletion(TxnRunner runner, Ports ports, Attempts attempts) {
+    public RestoreCompletion(TxnRunner runner, Ports ports, Attempts attempts, Numbering numbering) {
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
+        this.numbering = numbering;
     }
 
     /** Completes a restore, if one is pending. The rows of earlier formats must have been converted. */
@@ -100,7 +103,7 @@ public final class RestoreCompletion {
             BlobOwners.suspend(txn, mount);
         }
         GroupFence fence = GroupFence.read(txn, mount);
-        fence.write(txn, SkippedNumbers.after(fence.record(), skip, runner.isDistributed()));
+        fence.write(txn, numbering.afterRestore(fence.record(), skip));
         return new RestoreRecord.Progress(mount, Inodes.ROOT_GROUP, at.keepsBlobs());
     }
 

@@ -12,9 +12,6 @@ import java.util.function.Function;
  * differs from other changes. Thread-safe.
  */
 public final class AsynchronousChanges {
-    /** The leader that {@code sync} returns on every node of a cluster. Changes made under it are durable when they are answered. */
-    public static final long ALWAYS_DURABLE = 1;
-
     /** When so many are not durable yet, the next ones are answered when they are. */
     private static final int MOST_UNDER_WAY = 4_096;
 

@@ -30,6 +30,7 @@ import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Attempts.Done;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
@@ -98,7 +99,7 @@ public final class Transactions {
 
     private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id) {
         long leader = CallContext.current().asyncLeader();
-        if (leader == 0 || leader == AsynchronousChanges.ALWAYS_DURABLE) {
+        if (leader == 0 || leader == ReadViews.ALWAYS_DURABLE) {
             return run(steps, subtree, id, null);
         }
         if (leader != asyncLeader) {

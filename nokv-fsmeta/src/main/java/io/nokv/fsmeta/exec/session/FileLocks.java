@@ -64,12 +64,14 @@ public final class FileLocks {
         this.transactions = transactions;
         this.led = led;
         led.whenLost(lockWaits::wakeAll);
-        if (runner.isDistributed()) {
-            led.worker("lock-waits", mount -> {
-                lockWaits.wakeAll(mount.mount());
-                return BackgroundRounds.NEVER;
-            }, Topic.LOCKS);
-        }
+    }
+
+    /** Wakes the waiting requests when another node releases a lock. Call before {@link LedMounts#start}. */
+    public void followOtherNodes() {
+        led.worker("lock-waits", mount -> {
+            lockWaits.wakeAll(mount.mount());
+            return BackgroundRounds.NEVER;
+        }, Topic.LOCKS);
     }
 
     public LockResult set(String mount, FileLock wanted, long waitMillis) {

@@ -299,7 +299,7 @@ public final class Sessions {
     /** In a cluster, this also brings the marks of the topics up to date. */
     private boolean isStoreAvailable() {
         try {
-            return !runner.isDistributed() || runner.readVersion() > 0;
+            return runner.readVersion() > 0;
         } catch (NokvException e) {
             return false;
         }

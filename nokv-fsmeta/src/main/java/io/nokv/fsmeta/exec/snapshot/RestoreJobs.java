@@ -46,8 +46,6 @@ public final class RestoreJobs {
     /** How long opening the namespace waits for interrupted restores before it serves requests. */
     private static final long STARTUP_WAIT_NANOS = 5_000_000_000L;
     private static final long POLL_NANOS = 100_000_000L;
-    /** Enough for the lease of a dead node to expire, and for the leader to notice. */
-    private static final long MAX_POLLS = (JobLeases.TTL_MILLIS * 1_000_000 + 3 * JobLeases.RENEWAL_NANOS) / POLL_NANOS;
 
     /** A restore and the name of its record. It belongs to one thread. */
     static final class Job {
@@ -144,7 +142,7 @@ public final class RestoreJobs {
         Mounts.Registered mount = new Mounts.Registered(name, mounts.number(view, name));
         long since = view.version();
         for (int polls = 0; mayHaveInterrupted(view, mount, since); polls++) {
-            if (polls == (runner.isDistributed() ? MAX_POLLS : 1)) {
+            if (polls == Math.max(1, leases.takeoverNanos() / POLL_NANOS)) {
                 throw new NamespaceException(Reason.OVERLOADED,
                         "an interrupted restore in mount " + name + " has not finished yet; try again later");
             }

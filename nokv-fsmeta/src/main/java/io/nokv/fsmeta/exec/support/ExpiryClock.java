@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.support;
 
 import io.nokv.base.port.Clock;
-import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,15 +22,19 @@ public final class ExpiryClock implements Clock {
     private record Step(long offsetNanos, long atNanos) {}
 
     private final Clock clock;
-    private final boolean isShared;
+    private final ClockSkew skew;
     /** Ascending in both fields. Guarded by this. */
     private final Deque<Step> steps = new ArrayDeque<>();
     private volatile long offsetNanos;
 
-    public ExpiryClock(Clock clock, TxnRunner runner) {
+    public ExpiryClock(Clock clock, ClockSkew skew) {
         this.clock = clock;
-        this.isShared = runner.isDistributed();
+        this.skew = skew;
         this.offsetNanos = clock.wallNanos() - clock.monotonicNanos();
+    }
+
+    public ClockSkew skew() {
+        return skew;
     }
 
     @Override
@@ -76,7 +79,7 @@ public final class ExpiryClock implements Clock {
 
     /** Returns the time from which a lifetime counts that began at {@code version}, when the writer's clock showed {@code wallMillis}. */
     public long startMillis(long wallMillis, long version) {
-        return isShared ? Math.max(wallMillis, version >>> TxnRunner.LOGICAL_BITS) : wallMillis;
+        return Math.max(wallMillis, skew.agreedMillis(wallMillis, version));
     }
 
     /**
@@ -87,7 +90,7 @@ public final class ExpiryClock implements Clock {
      */
     public long nowMillis(View view, long lifetimeMillis) {
         long millis = Math.floorDiv(withoutSteps(wallNanos(), lifetimeMillis), NANOS_PER_MILLI);
-        return isShared ? Math.min(millis, view.version() >>> TxnRunner.LOGICAL_BITS) : millis;
+        return Math.min(millis, skew.agreedMillis(millis, view.version()));
     }
 
     private synchronized long withoutSteps(long wall, long windowMillis) {

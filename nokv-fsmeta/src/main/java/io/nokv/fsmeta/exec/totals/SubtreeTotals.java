@@ -31,12 +31,11 @@ import org.jspecify.annotations.Nullable;
 public final class SubtreeTotals {
     /** A node checks the size of a mount without totals each time that it has added this fraction of the minimum size. */
     private static final int SIZE_CHECKS = 8;
-    /** In a distributed store, a subtree below this fraction of the minimum size is walked, which does not need the log of every region of the mount. */
-    private static final int WALKED_FRACTION = 40;
     /** The pause after a build, as a multiple of its duration. It bounds the cost of totals that keep breaking. */
     private static final int BUILD_REST = 4;
 
     private final TxnRunner runner;
+    private final long walkedEntries;
     private final Ports ports;
     private final TotalsOptions options;
     private final Attempts attempts;
@@ -46,10 +45,15 @@ public final class SubtreeTotals {
     private final TotalsFollower follower;
     private final BackgroundRounds rounds;
 
-    /** @param inodes returns the number of inodes in a mount */
-    public SubtreeTotals(TxnRunner runner, Ports ports, TotalsOptions options, Attempts attempts, LedMounts led,
+    /**
+     * @param walkedEntries a subtree with fewer entries is walked, because that costs less than reading the change log
+     * @param inodes returns the number of inodes in a mount
+     */
+    public SubtreeTotals(TxnRunner runner, Ports ports, TotalsOptions options, long walkedEntries, Attempts attempts,
+            LedMounts led,
             ToLongFunction<NamespaceReads> inodes) {
         this.runner = runner;
+        this.walkedEntries = walkedEntries;
         this.ports = ports;
         this.options = options;
         this.attempts = attempts;
@@ -99,8 +103,7 @@ public final class SubtreeTotals {
             }
             TotalsView start = state.reader.closest(view, header.value(), view.version());
             DirectoryTotals earlier = start.find(directory);
-            if (runner.isDistributed() && earlier.parent() != 0
-                    && earlier.entries() < options.minInodes() / WALKED_FRACTION) {
+            if (earlier.parent() != 0 && earlier.entries() < walkedEntries) {
                 return null;
             }
             state.read = true;

@@ -1,0 +1,92 @@
+package io.nokv.fsmeta.exec.read;
+
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.CommitLog;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.RowCache;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The directory cache of a store with several servers, where an announcement or a read can cost a round trip. Thread-safe.
+ *
+ * <p>The removal of an empty directory is not announced. A lookup instead checks that the last cached directory of its path exists. That proves all
+ * directories above it, because numbers are never reused and only empty directories are removed. Outdated entries serve as hints, with which a lookup
+ * reads its other components in one batch.
+ */
+public final class SharedDirectoryCache extends DirectoryCache {
+    public SharedDirectoryCache(TxnRunner runner, long limitBytes) {
+        super(runner, limitBytes);
+    }
+
+    @Override
+    public void removed(Txn txn, long mount, long directory) {}
+
+    @Override
+    boolean isKnownRemoved(CommitLog log, long mount, long directory, long readAt) {
+        return false;
+    }
+
+    @Override
+    boolean mayMissRemovals(NamespaceReads reads) {
+        return true;
+    }
+
+    @Override
+    void offerHint(long mount, Found found) {
+        byte[] name = found.name().bytes();
+        if (hint(mount, found.parent(), name) != found.inode()) {
+            putHint(mount, found.parent(), name, found.inode());
+        }
+    }
+
+    @Override
+    NamespaceReads prefetch(NamespaceReads reads, long start, Collection<byte[]> components, boolean usesCache) {
+        if (!Inodes.mayBeDirectory(start)) {
+            return reads;
+        }
+        Identity who = CallContext.current().identity();
+        List<byte[]> keys = new ArrayList<>();
+        if (usesCache && components.isEmpty() && !Inodes.isRoot(start)) {
+            keys.add(Keys.inode(reads.mount, start));
+        }
+        long directory = start;
+        int left = components.size();
+        for (Iterator<byte[]> names = components.iterator(); directory != 0 && left > 0; left--) {
+            byte[] component = names.next();
+            long next = hint(reads.mount, directory, component);
+            // Below an outdated entry, the walk returns to the cache.
+            if (left == 1 || !usesCache || get(reads, directory, component) == 0) {
+                keys.add(Keys.dentry(reads.mount, directory, FileName.of(component)));
+                if (who != null && !who.isRoot() && !usesCache) {
+                    keys.add(Keys.inode(reads.mount, directory));
+                }
+            }
+            directory = next;
+        }
+        if (directory != 0) {
+            keys.add(Keys.directory(reads.mount, directory));
+        }
+        RemoteReads remote = reads.view instanceof Txn ? reads.remote() : null;
+        if (remote != null) {
+            // The rest of the transaction reads these rows too.
+            remote.prefetch(keys);
+            return reads;
+        }
+        if (keys.size() < 2 || reads.view instanceof Txn) {
+            return reads;
+        }
+        RowCache rows = new RowCache(reads.view);
+        rows.prefetch(keys);
+        return new NamespaceReads(rows, reads.mount, reads.mountName);
+    }
+}
