@@ -1,14 +1,8 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.port.Ports;
-import io.nokv.fsmeta.api.ClusterCopy;
-import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.LockWaits;
@@ -30,8 +24,6 @@ import io.nokv.fsmeta.exec.mount.JournaledMounts;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.mount.SourceTable;
-import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.quota.Allowances;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.Quotas;
@@ -41,7 +33,6 @@ import io.nokv.fsmeta.exec.quota.UsageReads;
 import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.fsmeta.exec.request.AsynchronousChanges;
@@ -55,9 +46,6 @@ import io.nokv.fsmeta.exec.snapshot.SnapshotSchedules;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
-import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
-import io.nokv.fsmeta.exec.snapshot.TreeComparison;
-import io.nokv.fsmeta.exec.snapshot.TreeDifferences;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
@@ -65,13 +53,9 @@ import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
-import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeeds;
-import io.nokv.fsmeta.watch.FeedEvents;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -197,62 +181,8 @@ final class NamespaceParts {
         return restores.isRunning(reads);
     }
 
-    /** Waits until the asynchronous commits are durable, and fails if some of those up to {@code version} were lost. */
-    long sync(String mount, long leader, long version) {
-        if (leader < 0 || version < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid Sync request: the field "
-                    + (leader < 0 ? "`leader` is " + leader : "`version` is " + version) + "; use 0 or more");
-        }
-        long number = mounts.number(runner.latest(), mount);
-        runner.awaitDurable();
-        if (version != 0 && leader != asyncLeader && leader != ReadViews.ALWAYS_DURABLE
-                && !runner.commitLog().hasCommitted(version,
-                        annotation -> FeedEvents.concern(annotation, of -> of == number))) {
-            throw new NamespaceException(Reason.CHANGES_LOST,
-                    "some asynchronous commits in mount " + mount + " up to version " + version
-                            + " may have been lost, because the server stopped before they were durable");
-        }
-        return asyncLeader;
-    }
-
-    void closeColumns() {
-        if (columns != null) {
-            columns.close();
-        }
-    }
-
     View viewAt(long version) {
         return ReadViews.at(runner, asyncLeader, version);
-    }
-
-    Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        Deque<History.Retention> held = new ArrayDeque<>();
-        Runnable end = () -> held.forEach(History.Retention::close);
-        try {
-            TreeSide before = side(mount, directory, from, held);
-            TreeSide after = side(mount, directory, to, held);
-            return new TreeDifferences(new TreeComparison(before, after,
-                    TouchedInodes.between(before, after, runner, TouchedInodes.SMALL_TREE, progress)), end);
-        } catch (RuntimeException | Error e) {
-            end.run();
-            throw e;
-        }
-    }
-
-    /** Returns the tree at {@code version}, and adds the hold on that version to {@code held}. */
-    TreeSide side(String mount, long directory, long version, Deque<History.Retention> held) {
-        Permissions.notForIdentities("comparing, cloning or restoring a tree");
-        View view = viewAt(version);
-        held.add(runner.history().retain(view.version(), "comparison"));
-        return new TreeSide(mounts.reads(view, mount), directory);
-    }
-
-    StoredViews newStoredViews(ViewTable.Gate reading, ViewTable.Gate changing) {
-        return new ViewTable(runner, attempts, mounts, users, reading, changing);
-    }
-
-    SourceTable newSources(ViewTable.Gate reading, ViewTable.Gate changing) {
-        return new SourceTable(runner, attempts, mounts, ports.clock(), reading, changing);
     }
 
     SubtreeRestore newSubtreeRestore(SubtreeRestore.Trees trees, RestoreRequest request, int atOnce,
@@ -265,12 +195,20 @@ final class NamespaceParts {
         return new SubtreeClone(ports, reclaimer, transactions, from, mount, parent, name, progress);
     }
 
-    ClusterCopy copyCluster() {
-        ClusterCopy copy = runner.copyRows();
-        if (copy == null) {
-            throw new NamespaceException(Reason.UNSUPPORTED,
-                    "this operation requires a cluster or a PostgreSQL store, but the database is a single server");
+    /** Stops all background work. It leaves the store open. */
+    void close() {
+        asynchronous.await();
+        lockWaits.close();
+        rowLocks.close();
+        sessions.close();
+        allowances.stop();
+        led.close();
+        totals.close();
+        leases.close();
+        users.close();
+        feed.close();
+        if (columns != null) {
+            columns.close();
         }
-        return copy;
     }
 }

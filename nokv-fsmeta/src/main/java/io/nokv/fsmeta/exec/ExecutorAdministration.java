@@ -1,0 +1,134 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.ColumnIndexes;
+import io.nokv.fsmeta.api.DatabaseCheck;
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Sources;
+import io.nokv.fsmeta.api.StoredViews;
+import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.XattrIndex;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.exec.auth.Authorities;
+import io.nokv.fsmeta.exec.index.MountIndexes;
+import io.nokv.fsmeta.exec.mount.SourceTable;
+import io.nokv.fsmeta.exec.mount.ViewTable;
+import io.nokv.fsmeta.fsck.Fsck;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** The calls of a {@link NamespaceExecutor} for mounts, quotas, indexes, authorities and the whole database. */
+interface ExecutorAdministration extends ExecutorCalls {
+    @Override
+    default StoredViews storedViews() {
+        NamespaceParts all = parts();
+        return new ViewTable(all.runner, all.attempts, all.mounts, all.users, gate()::call, gate()::change);
+    }
+
+    @Override
+    default Mount registerMount(String name) {
+        return gate().change(() -> parts().mounts.register(name));
+    }
+
+    @Override
+    default Mount retireMount(String name) {
+        return gate().change(() -> parts().mounts.retire(name));
+    }
+
+    @Override
+    default Mount purgeMount(String name) {
+        return gate().change(() -> parts().mounts.purge(name));
+    }
+
+    @Override
+    default Mount mount(String name) {
+        return gate().call(() -> parts().mounts.mount(parts().viewAt(0), name));
+    }
+
+    @Override
+    default List<Mount> mounts() {
+        return gate().call(() -> parts().mounts.list(parts().runner.latest()));
+    }
+
+    @Override
+    default Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
+        return gate().change(() -> parts().quotas.set(mount, scope, limitBytes, limitInodes));
+    }
+
+    @Override
+    default boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
+        return gate().change(() -> parts().quotas.compareAndSet(expected, limitBytes, limitInodes));
+    }
+
+    @Override
+    default Quota quota(String mount, long scope) {
+        return gate().read(mount, 0, reads -> parts().quotas.get(reads, scope));
+    }
+
+    @Override
+    default List<Quota> quotas(String mount) {
+        return gate().read(mount, 0, parts().quotas::list);
+    }
+
+    @Override
+    default UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
+        return gate().change(() -> parts().usageCheck.run(mount, repair, progress));
+    }
+
+    @Override
+    default XattrIndex createIndex(String mount, String name, XattrName attribute) {
+        return gate().change(() -> parts().indexes.create(mount, name, attribute));
+    }
+
+    @Override
+    default XattrIndex dropIndex(String mount, String name) {
+        return gate().change(() -> parts().indexes.drop(mount, name));
+    }
+
+    @Override
+    default List<XattrIndex> indexes(String mount) {
+        return gate().read(mount, 0, reads -> MountIndexes.list(parts().mounts, reads));
+    }
+
+    @Override
+    default ColumnIndexes columnIndexes() {
+        return parts().indexes.ofColumns(gate()::change);
+    }
+
+    @Override
+    default SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        return gate().change(() -> new Authorities(parts().transactions, mount, directory).change(action, owner, era));
+    }
+
+    @Override
+    default Sources sources() {
+        NamespaceParts all = parts();
+        return new SourceTable(all.runner, all.attempts, all.mounts, all.ports.clock(), gate()::call, gate()::change);
+    }
+
+    @Override
+    default List<SubtreeAuthority> authorities(String mount) {
+        return gate().read(mount, 0, Authorities::list);
+    }
+
+    @Override
+    default ClusterCopy copyCluster() {
+        ClusterCopy copy = gate().call(parts().runner::copyRows);
+        if (copy == null) {
+            throw new NamespaceException(Reason.UNSUPPORTED,
+                    "this operation requires a cluster or a PostgreSQL store, but the database is a single server");
+        }
+        return copy;
+    }
+
+    @Override
+    default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return gate().call(() -> Fsck.checkOnline(parts().runner, findings, progress));
+    }
+}

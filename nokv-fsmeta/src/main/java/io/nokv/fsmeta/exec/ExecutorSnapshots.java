@@ -1,0 +1,69 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SnapshotRetention;
+import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** The calls of a {@link NamespaceExecutor} that keep, compare and restore versions of a tree. */
+interface ExecutorSnapshots extends ExecutorCalls {
+    @Override
+    default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
+        return gate().call(() -> new TreeVersions(parts()).diff(mount, directory, from, to, progress));
+    }
+
+    @Override
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        return gate().change(() -> parts().snapshots.publish(mount, rootInode, label, ttlMillis));
+    }
+
+    @Override
+    default SnapshotInfo ensureSnapshot(String mount, long rootInode, String label, long ttlMillis) {
+        return gate().change(() -> parts().snapshots.ensure(mount, rootInode, label, ttlMillis));
+    }
+
+    @Override
+    default SnapshotSchedule scheduleSnapshots(String mount, long rootInode, int hourly, int daily, int weekly) {
+        return gate().change(() -> parts().schedules.set(mount, rootInode, hourly, daily, weekly));
+    }
+
+    @Override
+    default List<SnapshotSchedule> snapshotSchedules(String mount) {
+        return gate().read(mount, 0, parts().schedules::list);
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+        return gate().change(() -> parts().snapshots.retire(mount, rootInode, readVersion));
+    }
+
+    @Override
+    default SnapshotRetention retention() {
+        return new ExecutorRetention(parts(), gate()::call, gate()::change);
+    }
+
+    @Override
+    default List<SnapshotInfo> snapshots(String mount) {
+        return gate().read(mount, 0, parts().snapshots::list);
+    }
+
+    @Override
+    default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
+            boolean fromItself, LongConsumer progress) {
+        return gate().change(() -> new TreeVersions(parts()).restore(this, mount, directory, version, missing,
+                fromItself, SubtreeRestore.AT_ONCE, progress));
+    }
+
+    @Override
+    default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        return gate()
+                .change(() -> new TreeVersions(parts()).copy(mount, directory, version, toParent, toName, progress));
+    }
+}
