@@ -34,7 +34,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- CapturedRun, for the tests that run commands against servers. -->
+        <!-- CapturedRun, LocalServer and the stores of earlier formats, for the tests of whole servers. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
