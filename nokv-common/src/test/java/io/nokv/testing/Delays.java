@@ -13,7 +13,7 @@ public final class Delays {
         Thread.yield();
     }
 
-    /** Blocks for the duration of an injected fault or a sampling interval. Only slow tests and measurements may call it. */
+    /** Blocks for the duration of an injected fault or a sampling interval. Only real-time tests and measurements may call it. */
     public static void hold(Duration duration) {
         long end = System.nanoTime() + duration.toNanos();
         for (long left = duration.toNanos(); left > 0; left = end - System.nanoTime()) {

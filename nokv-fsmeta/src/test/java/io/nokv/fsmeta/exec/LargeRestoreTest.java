@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +21,7 @@ class LargeRestoreTest {
     private static final int FILES = 16_000;
 
     @Test
-    @Tag("slow")
+    @Tag(Tier.INTEGRATION)
     void whatIsTooMuchForOneTransactionIsDivided() {
         try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
             long d = fs.mkdir(ROOT, "d");

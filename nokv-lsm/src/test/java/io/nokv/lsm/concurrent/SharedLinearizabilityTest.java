@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** As {@link LinearizabilityTest}, of what all readers of tables share; a class of its own, so that the two run at the same time. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class SharedLinearizabilityTest {
     /** Not under chosen schedules: the model checker does not follow blocks that read numbers out of bytes, nor comparators. */
     @Test

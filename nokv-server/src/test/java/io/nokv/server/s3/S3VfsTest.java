@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Large files and the lock of a backup location, with MinIO. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 final class S3VfsTest {
     private static Minio minio;
     private static S3Clients s3;
@@ -80,6 +80,7 @@ final class S3VfsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theLockOfADeadProcessExpiresAndThatOfALiveOneDoesNot() throws Exception {
         s3.client().putObject(put -> put.bucket("acme").key("lock/LOCK/dead"), RequestBody.empty());
         try (AutoCloseable _ = folder("lock/").lock("LOCK")) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people do with file systems, on the mount and in a local directory: the tools print the same, and leave the same files. */
-@Tag("slow")
+@Tag(Tier.INTEGRATION)
 class FuseJobsTest {
     /** Names, modes, sizes and contents below the working directory. */
     private static final String FINGERPRINT = """
@@ -77,6 +78,7 @@ class FuseJobsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void gitClonesAndCollects() throws IOException, InterruptedException {
         same("git", """
                 git init -q -b main origin
@@ -95,6 +97,7 @@ class FuseJobsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void tarRsyncAndRm() throws IOException, InterruptedException {
         String printed = same("rsync", """
                 tar cf "$PWD.tar" -C "$SOURCES" .
@@ -115,6 +118,7 @@ class FuseJobsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void makeBuildsOnce() throws IOException, InterruptedException {
         same("cc", """
                 for i in 1 2 3 4 5 6 7 8 9; do echo "int f$i(void) { return $i; }" > f$i.c; done

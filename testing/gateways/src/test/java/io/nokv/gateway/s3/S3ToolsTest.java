@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The AWS CLI and rclone against the gateway. Their environment names the loopback endpoint and made-up credentials, and nothing else. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class S3ToolsTest {
     private static final Path TOOLS = SourceTree.resolve(".nokv-build/s3");
     private static final String KEY = "test-key";
@@ -34,7 +34,7 @@ class S3ToolsTest {
 
     @BeforeEach
     void start() throws IOException {
-        Tools.require("the conda-forge environment s3 (it needs micromamba and the option --all)",
+        Tools.require("the conda-forge environment s3 (it needs micromamba)",
                 Files.exists(TOOLS.resolve("installed")));
         server = LocalServer.start(directory.resolve("data"));
         client = server.connect();
@@ -76,6 +76,7 @@ class S3ToolsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theAwsCliSynchronizesAndMoves() throws IOException, InterruptedException {
         run("""
                 aws() { command aws --endpoint-url "$AWS_ENDPOINT_URL" "$@"; }

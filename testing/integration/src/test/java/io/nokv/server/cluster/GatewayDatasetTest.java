@@ -32,7 +32,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /** Tests for dataset work on a spread mount, through a gateway. They share one cluster, and each uses its own directory. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayDatasetTest {
     private static final String MOUNT = "default";
@@ -88,6 +88,7 @@ class GatewayDatasetTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void largeStatementsCommitAcrossRegions() throws Exception {
         load("/large", STAGED_ROWS);
         String where = " WHERE path LIKE '/large/%/f%'";
@@ -102,6 +103,7 @@ class GatewayDatasetTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aSetOperationSpillsOnTheGateway() throws Exception {
         load("/spill", 800);
         // The right input has 79 MB, which exceeds the memory limit of a statement.

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's actions in Chromium. The user eve, who may only read, attempts each one before a superuser performs it. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class ActionsBrowserTest {
     /** A text with markup, both kinds of quotes, and the end of a SQL statement. */
     static final String TEXT = "<img src=x onerror=alert(1)>'\"); --";
@@ -190,6 +190,7 @@ class ActionsBrowserTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void setsChangesAndRemovesQuotas() throws Exception {
         root.write("INSERT INTO files (path) VALUES (" + literal("/quota/" + NAME + "/a") + ")");
         String directories = "SELECT limit_bytes, limit_inodes FROM quotas WHERE scope = " + inode("/quota/" + NAME);
@@ -216,6 +217,7 @@ class ActionsBrowserTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void managesUsersRolesAndGrants() throws Exception {
         String password = "it's; --\\ secret";
         Input passwords = () -> {
@@ -283,6 +285,7 @@ class ActionsBrowserTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void showsSourcesAndConsumers() throws Exception {
         String path = "/followed/" + NAME;
         root.write("INSERT INTO files (path, type) VALUES (" + literal(path) + ", 'DIRECTORY');"
@@ -332,6 +335,7 @@ class ActionsBrowserTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aConsoleWithoutDataPagesOffersNoAction(@TempDir Path other) throws Exception {
         try (LocalServer off = LocalServer.start(other, config("off", null))) {
             off.database().namespace().snapshotSubtree("default", LocalNamespace.ROOT_INODE, "kept");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sorting, searching and a file's history, and the table list, completion and history of the SQL page, in Chromium. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class FindingBrowserTest {
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();
@@ -80,6 +80,7 @@ class FindingBrowserTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void sortsAndSearchesAcrossPages() throws Exception {
         // The first byte of the second group sorts after z, but its escape sorts before z.
         List<String> names = IntStream.range(100, 350).mapToObj(n -> (n < 230 ? "z':" : "\\xff':") + n).toList();
@@ -156,6 +157,7 @@ class FindingBrowserTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theSqlPageListsTablesAndCompletes() throws Exception {
         requests.write("CREATE VIEW \"<b>'v\" AS SELECT 41 + 1 AS \"<i>\"");
         open("sql");

@@ -12,6 +12,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
+import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -42,10 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it. With {@code -Dnokv.chaos.rolling=true}, for a release after 0.2.0, they
  * are upgraded one by one.
  */
-@Tag("slow")
+@Tag(Tier.INTEGRATION)
 class ClusterStormTest {
     private static final int NODES = StormCluster.NODES;
-    private static final int CLIENTS = Integer.getInteger("nokv.chaos.clients", 16);
+    private static final int CLIENTS = Integer.getInteger("nokv.chaos.clients", Tier.size(6, 16));
     /** Of transactions over two mounts. */
     private static final int MOVERS = 2;
     /** The first is the spread mount, and has half of the clients. The others are cut less often. */
@@ -76,8 +77,8 @@ class ClusterStormTest {
 
     @Test
     void whatWasAcknowledgedIsThereWhateverFails() throws Exception {
-        long seconds = Long.getLong("nokv.chaos.seconds", 300);
-        long seed = Long.getLong("nokv.seed", new SecureRandom().nextLong() >>> 16);
+        long seconds = Long.getLong("nokv.chaos.seconds", Tier.size(10, 300));
+        long seed = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", new SecureRandom().nextLong() >>> 16));
         try (StormCluster cluster = new StormCluster(directory, OtherVersion.in(BEFORE))) {
             storm(cluster, seconds, seed);
         } catch (Throwable e) {

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A source changes while followers, workers and servers are killed. In the end the index equals a fresh import, the journal replays to the index, and
  * 16 workers have counted each change exactly once.
  */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class FollowStormTest {
     private static final int ROUNDS = Integer.getInteger("nokv.rounds", Tier.soak(4, 8));
     private static final String SECRET = "the-token-of-the-webhook";
@@ -94,6 +94,7 @@ class FollowStormTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag(Tier.SLOW)
     void aVersionedBucketWithUnreliableEvents(boolean isCluster) {
         check(isCluster, random -> {
             HeldPorts held = new HeldPorts(2);
@@ -126,6 +127,9 @@ class FollowStormTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLocalTreeWithRenamesAndAQueueOverflow(boolean isCluster) {
+        if (isCluster) {
+            Tier.requireAll();
+        }
         check(isCluster, random -> {
             Path tree = Files.createDirectory(directory.resolve("tree"));
             TreeChurn churn = new TreeChurn(tree, Files.createDirectory(directory.resolve("outside")), random);

@@ -31,7 +31,6 @@ class SourceTreeTest {
             "while \\(.*\\) \\{\\s*Delays\\.preempt\\(\\);\\s*}",
             "while \\((!|.* [!=<>]=? ).*\\) \\{\\s*assert(True|False|Null)\\([^;]*;\\s*}",
             "new (CountDownLatch|Semaphore|CompletableFuture)(<\\w*>)?\\(\\d*\\)\\s*\\.(await|tryAcquire|get|completeOnTimeout)\\([^)]"));
-    private static final Pattern SLOW_TAG = Pattern.compile("@Tag\\((\"slow\"|Tier\\.SLOW)\\)");
     private static final Pattern TIER_TAG = Pattern.compile("@Tag\\((\"slow\"|Tier\\.(SLOW|INTEGRATION))\\)");
     private static final Pattern EXPENSIVE_FIXTURE = Pattern
             .compile("\\b(TestCluster|ServerProcess|SecondJvm|ProcessBuilder|Programs\\.run)\\b");
@@ -101,10 +100,10 @@ class SourceTreeTest {
         }
     }
 
-    /** A fixed delay belongs to a slow test, a measurement, or a fixture in a package that has slow tests. */
+    /** A fixed delay belongs to a test of a longer tier, to a measurement, or to a fixture that only such tests use. */
     @Test
     void onlySlowTestsHaveFixedDelays() {
-        Set<Path> slow = tests().filter(file -> SLOW_TAG.matcher(House.read(file)).find()).collect(Collectors.toSet());
+        Set<Path> slow = tests().filter(file -> TIER_TAG.matcher(House.read(file)).find()).collect(Collectors.toSet());
         Set<Path> slowPackages = slow.stream().map(Path::getParent).collect(Collectors.toSet());
         assertEquals(List.of(), tests().filter(file -> House.read(file).contains("Delays.hold("))
                 .filter(file -> !file.toString().endsWith("Measurement.java"))

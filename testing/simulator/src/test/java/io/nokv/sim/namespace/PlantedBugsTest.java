@@ -35,8 +35,11 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag(Tier.SLOW)
     void isFound(PlantedBug bug) {
+        // This bug needs several times as many seeds as the others.
+        if (bug == PlantedBug.ANCESTORS_CHECKED_BEFORE_LOCKING) {
+            Tier.requireAll();
+        }
         Random fresh = Seeds.fresh(PlantedBugsTest.class, "isFound");
         SimulationFailure other = null;
         for (int i = 1; i <= MOST_SEEDS; i++) {

@@ -19,8 +19,11 @@ class StorePlantedBugsTest {
     @ParameterizedTest
     // SLEEPERS_VOTE needs a cut of one link during hibernation, which IdleRegionsTest scripts.
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SLEEPERS_VOTE")
-    @Tag(Tier.SLOW)
     void isFound(PlantedStoreBug bug) {
+        // The short form has only the bug that the first seeds reveal.
+        if (bug != PlantedStoreBug.SPLIT_KEEPS_THE_EPOCH) {
+            Tier.requireAll();
+        }
         int[] runs = {0};
         boolean[] found = {false};
         Seeds.run(StorePlantedBugsTest.class, "isFound", MOST_SEEDS, (seed, replay) -> {

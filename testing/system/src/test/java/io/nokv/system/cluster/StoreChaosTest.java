@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.proto.raft.v1.DegradedRegion;
 import io.nokv.raft.admin.AdminException;
+import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * operator splits, merges and moves regions and changes their leaders. Afterwards all replicas are compared. Half an hour:
  * {@code ./nokv test --all StoreChaosTest -Dnokv.chaos.seconds=1800}.
  */
-@Tag("slow")
+@Tag(Tier.INTEGRATION)
 class StoreChaosTest {
     private static final int BRANCHES = 6;
     private static final int STORES = 5;
@@ -45,8 +46,8 @@ class StoreChaosTest {
     @Test
     @Tag("cluster")
     void theBankAndTheRingsHoldThroughEveryStorm() throws InterruptedException {
-        long seconds = Long.getLong("nokv.chaos.seconds", 30);
-        Long fixed = Long.getLong("nokv.seed");
+        long seconds = Long.getLong("nokv.chaos.seconds", Tier.size(5, 30));
+        Long fixed = Long.getLong("nokv.seed", Long.getLong("nokv.seeds"));
         long seed = fixed == null ? new Random().nextLong() >>> 16 : fixed;
         Random random = new Random(seed);
         try (ProcessCluster cluster = new ProcessCluster(directory, STORES);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every function either computes a result for a type of argument, or rejects that type with a proper error. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 final class ArgumentTypesTest {
     private static final List<String> VALUES = List.of("true", "1::int2", "1", "1::int8", "1.5", "1.5::float4",
             "1.5::float8", "'a'::text",
@@ -41,6 +41,7 @@ final class ArgumentTypesTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void scalarFunctionsGiveNoInternalError() throws SQLException {
         check(Builtins.of(Dialect.NOKV).names().stream().filter(name -> name.matches("\\w+") && !name.contains("SLEEP"))
                 .sorted().toList(),
@@ -54,7 +55,8 @@ final class ArgumentTypesTest {
         int results = 0;
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:mem:argument_types");
                 Statement statement = connection.createStatement()) {
-            for (String name : names) {
+            for (int i = 0; i < names.size(); i += Tier.size(4, 1)) {
+                String name = names.get(i);
                 for (String call : calls) {
                     for (String value : VALUES) {
                         String sql = "SELECT " + call.formatted(name) + " FROM (SELECT i, " + value
@@ -73,6 +75,6 @@ final class ArgumentTypesTest {
             }
         }
         assertEquals("", String.join("\n", internal));
-        assertTrue(results > 1_000, results + " results");
+        assertTrue(results > Tier.size(250, 1_000), results + " results");
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exchanges Parquet files with DuckDB in both directions. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class ParquetWithDuckDbTest {
     @TempDir
     private Path directory;
