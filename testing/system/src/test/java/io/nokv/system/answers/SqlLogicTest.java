@@ -109,8 +109,7 @@ final class SqlLogicTest {
         pending.forEach(statement -> execute(postgres, statement));
         pending.clear();
         List<String> theirs = execute(postgres, query);
-        if (isFailure(ours) && isFailure(theirs) && sqlState(ours).equals(sqlState(theirs))
-                && !sqlState(ours).startsWith("XX")) {
+        if (isFailure(ours) && isFailure(theirs) && isSameError(sqlState(ours), sqlState(theirs))) {
             rejected.merge(ours.getLast(), 1, Integer::sum);
         } else if (!isFailure(ours) && ours.equals(theirs)) {
             answered++;
@@ -122,6 +121,12 @@ final class SqlLogicTest {
 
     private static boolean isFailure(List<String> answer) {
         return answer.size() == 2 && answer.getFirst().equals("error");
+    }
+
+    private static boolean isSameError(String ours, String theirs) {
+        // Allowed: rejected-statements
+        // SQLite's unary plus takes text. PostgreSQL has no such operator, and NoKV fails to convert the text.
+        return (ours.equals(theirs) && !ours.startsWith("XX")) || (ours.equals("22P02") && theirs.equals("42883"));
     }
 
     private static String sqlState(List<String> failure) {

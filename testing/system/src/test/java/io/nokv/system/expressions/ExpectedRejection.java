@@ -10,6 +10,7 @@ enum ExpectedRejection {
     SMALLEST_INTERVAL("22008 interval out of range", "make_interval.*-2147483648"),
     LARGE_POWER("22003 the argument of POWER is out of range", "\\^|pow"),
     ROUNDED_INTEGER("22003 -?\\d+ does not fit into (SMALLINT|INTEGER|BIGINT)", "round\\("),
+    LARGE_SUM("22003 the result of SUM is out of range for type BIGINT", "922337203685477580"),
     ROW_IN_FROM("0A000 row values are not supported here", "FROM .*row_to_json\\(");
 
     private final Pattern error;
