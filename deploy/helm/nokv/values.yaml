@@ -16,6 +16,7 @@ resources:
   requests: {cpu: "1", memory: 2Gi}
   limits: {memory: 2Gi}
 
+# Kubernetes cannot change these in a StatefulSet. See "Enlarge the volumes" in the guide.
 storage:
   size: 20Gi
   # The default is the default storage class.
@@ -60,6 +61,17 @@ backup:
   # A volume claim to use instead of a bucket. For a cluster, it must be ReadWriteMany.
   existingClaim: ""
 
+# Prepares the volumes of a new release. While restore.backup or restore.copiedVolume is set, jobs run and no server does. Afterwards, upgrade without them.
+restore:
+  # A name that nokv backup --list shows, or "newest". The newest is rejected if the backups are of several databases.
+  backup: ""
+  # s3://BUCKET/PREFIX, or a directory under /mnt/backups. The default is the destination of the scheduled backups, whose credentials are used too.
+  source: ""
+  # Further options of nokv restore, such as --as-of.
+  args: []
+  # Runs nokv mark-restored on the existing claim data-NAME-0, which is a copy of a single server's volume.
+  copiedVolume: false
+
 # Fields of nokv.json, which override those of the chart. Do not change ports or paths.
 config: {}
 
@@ -81,6 +93,8 @@ follower:
   source: ""
   mount: default
   path: /
+  # A secret whose key "token" the sender of bucket events presents. With it, the service NAME-follower receives events on port 9100.
+  webhookSecret: ""
   # Further options of the command.
   args: []
   # A volume claim that is mounted read-only at /mnt/data.
@@ -118,6 +132,14 @@ serviceAccountAnnotations: {}
 
 # These apply to all pods.
 podAnnotations: {}
+podLabels: {}
+# These have the formats of env, envFrom, volumes and volumeMounts in a pod.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+# Adds to the chart's own rule that keeps the pods of a cluster apart.
+affinity: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""

@@ -1,6 +1,6 @@
 {{/*
 Returns the service account and the Deployment of a command that is a client of the database. Takes a dictionary:
-root, component (also the key of its values), args, volumes, and optionally port.
+root, component (also the key of its values), args, volumes, and optionally port, for which it also returns a Service.
 */}}
 {{- define "nokv.client" -}}
 {{- $root := .root -}}
@@ -43,17 +43,18 @@ kind: Deployment
 metadata:
   {{- include "nokv.metadata" (list $root $suffix .component) | nindent 2 }}
 spec:
-  replicas: {{ $values.replicas }}
+  replicas: {{ include "nokv.replicas" (list $root $values.replicas) }}
   selector:
     matchLabels:
       {{- include "nokv.selector" (list $root .component) | nindent 6 }}
   template:
     metadata:
       labels:
-        {{- include "nokv.selector" (list $root .component) | nindent 8 }}
+        {{- include "nokv.podLabels" (list $root .component) | nindent 8 }}
       annotations: {{ toJson $root.Values.podAnnotations }}
     spec:
       {{- include "nokv.pod" $root | nindent 6 }}
+      {{- include "nokv.placement" (list $root .component "") | nindent 6 }}
       serviceAccountName: {{ include "nokv.name" $root }}{{ $suffix }}
       automountServiceAccountToken: false
       containers:
@@ -62,6 +63,7 @@ spec:
           command: {{ concat (list "nokv") $args $values.args | toJson }}
           env:
             - {name: NOKV_JAVA_OPTS, value: "-XX:MaxRAMPercentage=60"}
+            {{- include "nokv.extra" $root.Values.extraEnv | trim | nindent 12 }}
           {{- with .port }}
           ports: [{name: {{ $.component }}, containerPort: {{ . }}}]
           readinessProbe: {tcpSocket: {port: {{ . }}}, periodSeconds: 5}
@@ -69,8 +71,20 @@ spec:
           {{- end }}
           resources: {{ toJson $values.resources }}
           volumeMounts:
-            {{- include "nokv.mounts" $volumes | trim | nindent 12 }}
+            {{- include "nokv.mounts" (list $root $volumes) | trim | nindent 12 }}
       volumes:
-        {{- include "nokv.volumes" $volumes | trim | nindent 8 }}
+        {{- include "nokv.volumes" (list $root $volumes) | trim | nindent 8 }}
 {{- include "nokv.disruptionBudget" (list $root $suffix .component $values.replicas) }}
+{{- with .port }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "nokv.metadata" (list $root $suffix $.component) | nindent 2 }}
+spec:
+  selector:
+    {{- include "nokv.selector" (list $root $.component) | nindent 4 }}
+  ports:
+    - {name: {{ $.component }}, port: {{ . }}}
+{{- end }}
 {{- end -}}

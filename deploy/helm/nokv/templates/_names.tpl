@@ -8,6 +8,16 @@
 {{- if gt (int .Values.replicas) 1 }}true{{ end -}}
 {{- end -}}
 
+{{/* Not empty while jobs prepare the volumes. No server or client runs then. An upgrade with --reuse-values may lack the section. */}}
+{{- define "nokv.isRestoring" -}}
+{{- if or (.Values.restore).backup (.Values.restore).copiedVolume }}true{{ end -}}
+{{- end -}}
+
+{{/* Takes a list of the root context and the configured number of a workload's pods. */}}
+{{- define "nokv.replicas" -}}
+{{- if include "nokv.isRestoring" (first .) }}0{{ else }}{{ last . }}{{ end -}}
+{{- end -}}
+
 {{/* Not empty if service accounts can log in. */}}
 {{- define "nokv.hasTokens" -}}
 {{- if and .Values.tokens.enabled .Values.tls.secretName }}true{{ end -}}
@@ -31,6 +41,16 @@
 {{- range $ordinal := until 3 -}}
 {{ if $ordinal }},{{ end }}{{ include "nokv.name" $ }}-{{ $ordinal }}.{{ include "nokv.peerDomain" $ }}:7300
 {{- end -}}
+{{- end -}}
+
+{{/* Returns a quantity such as 20Gi as a number. The API server may store it in another unit than the values have. */}}
+{{- define "nokv.bytes" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
+{{- $bytes := trimSuffix $unit (toString .) | float64 -}}
+{{- range until (get (dict "k" 1 "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit) | default 0 | int) -}}
+  {{- $bytes = mulf $bytes (ternary 1024 1000 (hasSuffix "i" $unit)) -}}
+{{- end -}}
+{{- printf "%.0f" (ternary (divf $bytes 1000) $bytes (eq $unit "m")) -}}
 {{- end -}}
 
 {{/* Takes a list of the root context and a component. */}}

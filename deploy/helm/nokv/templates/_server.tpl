@@ -42,6 +42,30 @@
 {{- toPrettyJson $config -}}
 {{- end -}}
 
+{{/* Returns, as JSON, the volumes that nokv.json refers to, except for the data. Takes the same list. */}}
+{{- define "nokv.serverVolumes" -}}
+{{- $values := (first .).Values -}}
+{{- $isGateway := eq (last .) "gateway" -}}
+{{- $name := print (include "nokv.name" (first .)) (ternary "-gateway" "" $isGateway) -}}
+{{- $volumes := dict "tmp" (dict "emptyDir" dict) "config" (dict "configMap" (dict "name" $name)) -}}
+{{- with $values.tls.secretName }}{{ $_ := set $volumes "tls" . }}{{ end -}}
+{{- with $values.adminPasswordSecret }}{{ $_ := set $volumes "admin" . }}{{ end -}}
+{{- if not $isGateway -}}
+  {{- with $values.backup.credentialsSecret }}{{ $_ := set $volumes "bucket" . }}{{ end -}}
+  {{- with $values.backup.existingClaim }}{{ $_ := set $volumes "backups" (dict "persistentVolumeClaim" (dict "claimName" .)) }}{{ end -}}
+{{- end -}}
+{{- toJson $volumes -}}
+{{- end -}}
+
+{{/* The specification of a server's volume claim. */}}
+{{- define "nokv.claim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.storage.className }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources: {requests: {storage: {{ quote .Values.storage.size }}}}
+{{- end -}}
+
 {{/*
 Returns the ConfigMap, the StatefulSet and the disruption budget of a component. Takes the same list.
 Gateways are a StatefulSet too, because the stores verify a gateway's certificate against its host name.
@@ -57,14 +81,8 @@ Gateways are a StatefulSet too, because the stores verify a gateway's certificat
 {{- $readsZone := and $values.zones.enabled (eq $component "store") -}}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty $values.tls.secretName) -}}
 {{- $config := include "nokv.config" . -}}
-{{- $volumes := dict "tmp" (dict "emptyDir" dict) "config" (dict "configMap" (dict "name" (print $name $suffix))) -}}
-{{- with $values.tls.secretName }}{{ $_ := set $volumes "tls" . }}{{ end -}}
-{{- with $values.adminPasswordSecret }}{{ $_ := set $volumes "admin" . }}{{ end -}}
+{{- $volumes := include "nokv.serverVolumes" . | fromJson -}}
 {{- if $readsZone }}{{ $_ := set $volumes "zone" (dict "emptyDir" dict) }}{{ end -}}
-{{- if not $isGateway -}}
-  {{- with $values.backup.credentialsSecret }}{{ $_ := set $volumes "bucket" . }}{{ end -}}
-  {{- with $values.backup.existingClaim }}{{ $_ := set $volumes "backups" (dict "persistentVolumeClaim" (dict "claimName" .)) }}{{ end -}}
-{{- end -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -78,7 +96,7 @@ kind: StatefulSet
 metadata:
   {{- include "nokv.metadata" (list $root $suffix $component) | nindent 2 }}
 spec:
-  replicas: {{ $sizes.replicas }}
+  replicas: {{ include "nokv.replicas" (list $root $sizes.replicas) }}
   serviceName: {{ $name }}-peers
   # A pod is ready only when it reaches a majority, so an ordered start would never pass the first pod.
   podManagementPolicy: Parallel
@@ -90,7 +108,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "nokv.selector" . | nindent 8 }}
+        {{- include "nokv.podLabels" . | nindent 8 }}
         nokv.io/peer: "true"
       annotations:
         {{- $own := dict "checksum/config" (sha256sum $config) "prometheus.io/scrape" "true" "prometheus.io/port" "9101" "prometheus.io/scheme" (lower $scheme) }}
@@ -100,23 +118,7 @@ spec:
       serviceAccountName: {{ $name }}
       automountServiceAccountToken: {{ or $readsZone (not (empty (include "nokv.hasTokens" $root))) }}
       terminationGracePeriodSeconds: 60
-      {{- if ne $component "server" }}
-      {{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "nokv.selector" . | fromYaml)) }}
-      affinity:
-        podAntiAffinity:
-          {{- if or $isGateway $values.allowSharedNodes }}
-          preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ toJson $apart }}}]
-          {{- else }}
-          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $apart }}]
-          {{- end }}
-      {{- if $values.zones.enabled }}
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: {{ quote $values.zones.label }}
-          whenUnsatisfiable: {{ ternary "ScheduleAnyway" "DoNotSchedule" $isGateway }}
-          labelSelector: {{ toJson $apart.labelSelector }}
-      {{- end }}
-      {{- end }}
+      {{- include "nokv.placement" (append . (get (dict "store" "required" "gateway" "preferred") $component)) | nindent 6 }}
       {{- if $readsZone }}
       initContainers:
         - name: zone
@@ -127,9 +129,10 @@ spec:
             - {name: API_SERVER, value: {{ quote $values.kubernetes.apiServer }}}
             - {name: ZONE_LABEL, value: {{ quote $values.zones.label }}}
             - {name: ZONE_FILE, value: /etc/nokv/zone/name}
+            {{- include "nokv.extra" $root.Values.extraEnv | trim | nindent 12 }}
           resources: {{ toJson $sizes.resources }}
           volumeMounts:
-            {{- include "nokv.mounts" (pick $volumes "zone") | trim | nindent 12 }}
+            {{- include "nokv.mounts" (list $root (pick $volumes "zone")) | trim | nindent 12 }}
       {{- end }}
       containers:
         - name: nokv
@@ -156,6 +159,7 @@ spec:
             {{- if $readsZone }}
             - {name: ZONE_FILE, value: /etc/nokv/zone/name}
             {{- end }}
+            {{- include "nokv.extra" $root.Values.extraEnv | trim | nindent 12 }}
           ports:
             - {name: jdbc, containerPort: 8765}
             - {name: postgres, containerPort: 8432}
@@ -172,18 +176,14 @@ spec:
           lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
           resources: {{ toJson $sizes.resources }}
           volumeMounts:
-            {{- include "nokv.mounts" (merge (ternary dict (dict "data" "claim") $isGateway) $volumes) | trim | nindent 12 }}
+            {{- include "nokv.mounts" (list $root (merge (ternary dict (dict "data" "claim") $isGateway) $volumes)) | trim | nindent 12 }}
       volumes:
-        {{- include "nokv.volumes" $volumes | trim | nindent 8 }}
+        {{- include "nokv.volumes" (list $root $volumes) | trim | nindent 8 }}
   {{- if not $isGateway }}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with $values.storage.className }}
-        storageClassName: {{ quote . }}
-        {{- end }}
-        resources: {requests: {storage: {{ quote $values.storage.size }}}}
+        {{- include "nokv.claim" $root | nindent 8 }}
   {{- end }}
 {{- include "nokv.disruptionBudget" (list $root $suffix $component $sizes.replicas) }}
 {{- end -}}

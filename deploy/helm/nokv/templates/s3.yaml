@@ -17,15 +17,5 @@
   {{- $args = append $args "--insecure" }}
 {{- end }}
 {{- include "nokv.client" (dict "root" $ "component" "s3" "args" $args "volumes" $volumes "port" 9000) }}
----
-apiVersion: v1
-kind: Service
-metadata:
-  {{- include "nokv.metadata" (list $ "-s3" "s3") | nindent 2 }}
-spec:
-  selector:
-    {{- include "nokv.selector" (list $ "s3") | nindent 4 }}
-  ports:
-    - {name: s3, port: 9000}
 {{- end }}
 {{- end }}

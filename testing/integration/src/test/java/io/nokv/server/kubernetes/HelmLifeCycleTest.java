@@ -22,8 +22,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs and upgrades the chart with Helm, and runs its pods as processes: a first start, a restart with new addresses, growth and shrinking. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class HelmLifeCycleTest {
     private static final String PEERS = ".nokv-peers.db.svc.cluster.local";
-    private static final String JOB = "job/nokv-scale-down";
     /** The zone of each store. The first two share one, so the fourth store takes over a replica. */
     private static final List<String> ZONES = List.of("a", "a", "b", "c");
     private static final String NODES = "SELECT node, zone, regions FROM stores WHERE zone IS NOT NULL ORDER BY node";
@@ -53,6 +50,7 @@ class HelmLifeCycleTest {
     /** The pod behind the client service. */
     private Pod gateway;
 
+    @Tag(Tier.SLOW)
     @Test
     void aClusterStartsReturnsWithNewAddressesGrowsAndShrinks() throws Exception {
         Programs.require("OpenSSL", "openssl", "version");
@@ -86,6 +84,29 @@ class HelmLifeCycleTest {
             pods.await(gateway, "readinessProbe");
             awaitResult("SELECT current_user", "admin");
             runFollowerAndS3Gateway();
+        }
+    }
+
+    /** No store runs, and DNS has no name. */
+    @Test
+    void anUnreachableClusterIsNeverScaledDown() throws Exception {
+        Programs.require("OpenSSL", "openssl", "version");
+        Programs.require("curl", "curl", "--version");
+        try (KubernetesApiServer server = KubernetesApiServer.start(directory.resolve("api"));
+                PodProcesses processes = new PodProcesses(server, "db", directory)) {
+            api = server;
+            pods = processes;
+            install("replicas=5");
+            assertTrue(upgrade(3, false).contains("cannot scale down to 3 pods while the cluster is unreachable\n"));
+            assertTrue(upgrade(5, true).contains("has no pod to delete"));
+
+            FutureTask<Programs.Ended> helm = pods.awaitHook(() -> helm("upgrade", "replicas=3"));
+            api.kubectl("delete", "rolebinding/nokv-scale-down", "--namespace", "db");
+            Pod job = pods.startJob(PodProcesses.HOOK);
+            assertFalse(pods.reportExit(job));
+            assertTrue(job.log().contains("the API server does not report its size"), job.log());
+            assertNotEquals(0, helm.get().code());
+            assertEquals(5, pods.get("statefulset/nokv").at("/spec/replicas").asInt());
         }
     }
 
@@ -266,38 +287,15 @@ class HelmLifeCycleTest {
     /** Runs {@code helm upgrade} and the job of its hook, and returns the job's output. */
     private String upgrade(int replicas, boolean succeeds) throws Exception {
         int before = pods.get("statefulset/nokv").at("/spec/replicas").asInt();
-        FutureTask<Programs.Ended> helm = new FutureTask<>(() -> helm("upgrade", "replicas=" + replicas));
-        Thread.ofPlatform().daemon().start(helm);
-        Await.until("the hook", () -> {
-            Delays.hold(Duration.ofMillis(500));
-            return helm.isDone() || api.run("kubectl", "get", JOB, "--namespace", "db").code() == 0;
-        });
-        assertFalse(helm.isDone(), helm.isDone() ? helm.get().out() : "");
-        Pod job = pods.start(JOB, "scale-down", PodProcesses.address(13), "node-0");
+        FutureTask<Programs.Ended> helm = pods.awaitHook(() -> helm("upgrade", "replicas=" + replicas));
+        Pod job = pods.startJob(PodProcesses.HOOK);
         Await.until("the end of the job", () -> !job.process().isAlive());
         assertEquals(before, pods.get("statefulset/nokv").at("/spec/replicas").asInt());
-        boolean passed = job.process().exitValue() == 0;
-        api.kubectl("patch", JOB, "--namespace", "db", "--subresource=status", "--type=merge", "--patch",
-                jobStatus(passed));
+        assertEquals(succeeds, pods.reportExit(job), job.log());
         Programs.Ended upgraded = helm.get();
-        assertEquals(succeeds, passed, job.log());
-        if (succeeds) {
-            assertEquals(0, upgraded.code(), upgraded.out());
-            assertEquals(replicas, pods.get("statefulset/nokv").at("/spec/replicas").asInt());
-        } else {
-            assertNotEquals(0, upgraded.code(), upgraded.out());
-        }
+        assertEquals(succeeds, upgraded.code() == 0, upgraded.out());
+        assertEquals(succeeds ? replicas : before, pods.get("statefulset/nokv").at("/spec/replicas").asInt());
         return job.log();
-    }
-
-    /** Returns the status that the job controller would report. */
-    private static String jobStatus(boolean passed) {
-        return (passed ? """
-                {"status": {"startTime": "NOW", "completionTime": "NOW", "succeeded": 1, "conditions": [
-                {"type": "SuccessCriteriaMet", "status": "True"}, {"type": "Complete", "status": "True"}]}}""" : """
-                {"status": {"startTime": "NOW", "failed": 2, "conditions": [
-                {"type": "FailureTarget", "status": "True"}, {"type": "Failed", "status": "True"}]}}""")
-                .replace("NOW", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
     }
 
     /** Repeats a query through elections, until it has the expected result. */

@@ -1,6 +1,7 @@
 package io.nokv.server.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +17,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -23,6 +26,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +38,8 @@ import java.util.stream.Collectors;
  * changes only two things in commands and configuration: a mount path becomes a directory, and 0.0.0.0 becomes the pod's address.
  */
 final class PodProcesses implements AutoCloseable {
+    static final String HOOK = "nokv-scale-down";
+
     private static final String ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\((\\w+)\\)");
 
@@ -122,6 +129,42 @@ final class PodProcesses implements AutoCloseable {
         pods.add(new Pod(name, address, ownHost, container, home,
                 launch(container, home, fields, translation(container, volumes, address))));
         return pods.getLast();
+    }
+
+    /** Starts a Helm command, and waits until it has created the job of its hook. */
+    FutureTask<Programs.Ended> awaitHook(Callable<Programs.Ended> command) throws Exception {
+        // The job of a failed upgrade remains.
+        api.kubectl("delete", "job/" + HOOK, "--namespace", namespace, "--ignore-not-found");
+        FutureTask<Programs.Ended> helm = new FutureTask<>(command);
+        Thread.ofPlatform().daemon().start(helm);
+        Await.until("the hook", () -> {
+            Delays.hold(Duration.ofMillis(500));
+            return helm.isDone() || api.run("kubectl", "get", "job/" + HOOK, "--namespace", namespace).code() == 0;
+        });
+        assertFalse(helm.isDone(), helm.isDone() ? helm.get().out() : "");
+        return helm;
+    }
+
+    Pod startJob(String name) throws Exception {
+        return start("job/" + name, name, address(13), "node-0");
+    }
+
+    /** Waits for the exit of a job's pod, and sets the job's status as its controller would. Returns whether it has succeeded. */
+    boolean reportExit(Pod job) throws Exception {
+        Await.until("the end of " + job.name(), () -> !job.process().isAlive());
+        boolean passed = job.process().exitValue() == 0;
+        api.kubectl("patch", "job/" + job.name(), "--namespace", namespace, "--subresource=status", "--type=merge",
+                "--patch", jobStatus(passed));
+        return passed;
+    }
+
+    private static String jobStatus(boolean passed) {
+        return (passed ? """
+                {"status": {"startTime": "NOW", "completionTime": "NOW", "succeeded": 1, "conditions": [
+                {"type": "SuccessCriteriaMet", "status": "True"}, {"type": "Complete", "status": "True"}]}}""" : """
+                {"status": {"startTime": "NOW", "failed": 2, "conditions": [
+                {"type": "FailureTarget", "status": "True"}, {"type": "Failed", "status": "True"}]}}""")
+                .replace("NOW", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
     }
 
     private static UnaryOperator<String> translation(JsonNode container, Map<String, Path> volumes, String address) {
