@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.system.SystemClock;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -228,7 +229,7 @@ public final class Console implements Pages, AutoCloseable {
             throw new NamespaceException(Reason.NOT_PERMITTED,
                     "the snapshots of all mounts are listed only for a superuser, by a server that serves clients");
         }
-        return HistoryReport.read(data.store().get().latest());
+        return HistoryReport.read(data.store().get().latest(), new SystemClock());
     }
 
     private static AclReport acls(PageRequest request, Visitor visitor) {

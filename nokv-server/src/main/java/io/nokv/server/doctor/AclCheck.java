@@ -51,7 +51,8 @@ final class AclCheck {
                 DatabaseOptions.of(config).keepingTrash())) {
             return Stream.of(list(from -> AclReport.read(database.store(), from)),
                     BlobCheck.findings(BlobOwners.unconfirmed(database.store().latest())),
-                    HistoryReport.read(database.store().latest()).findings()).flatMap(List::stream).toList();
+                    HistoryReport.read(database.store().latest(), database.ports().clock()).findings())
+                    .flatMap(List::stream).toList();
         } catch (NokvException | NamespaceException e) {
             return List.of(notChecked(e));
         }

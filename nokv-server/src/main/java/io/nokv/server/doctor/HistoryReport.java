@@ -1,25 +1,32 @@
 package io.nokv.server.doctor;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.nokv.base.port.Clock;
+import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.sql.exec.VersionTime;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The check for snapshots that keep all later versions, and for the setting that makes new ones do so.
+ * The check for snapshots that keep all later versions, for the setting that makes new ones do so, and for versions that are ahead of the clock.
  *
  * @param mounts a sentence about each mount that has such snapshots
+ * @param ahead the time of the latest version if it is ahead of the clock, or else null
  */
-public record HistoryReport(boolean setting, List<String> mounts) {
+public record HistoryReport(boolean setting, List<String> mounts,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String ahead) {
     private static final String CHECK = "snapshots";
 
-    public static HistoryReport read(View view) {
+    public static HistoryReport read(View view, Clock clock) {
         List<String> mounts = new ArrayList<>();
         for (Mounts.Registered mount : Mounts.registered(view)) {
             LongSummaryStatistics created = SettingsRows.snapshots(view, mount.mount()).values().stream()
@@ -31,7 +38,10 @@ public record HistoryReport(boolean setting, List<String> mounts) {
                         + " all versions of all mounts since " + Instant.ofEpochMilli(created.getMin()));
             }
         }
-        return new HistoryReport(SettingsRows.snapshotsKeepHistory(view), mounts);
+        return new HistoryReport(SettingsRows.snapshotsKeepHistory(view), mounts,
+                VersionTime.isAhead(view.version(), clock.wallMillis())
+                        ? Instant.ofEpochMilli(new Timestamp(view.version()).millis()).toString()
+                        : null);
     }
 
     /** Checks the database of a running server. */
@@ -59,6 +69,14 @@ public record HistoryReport(boolean setting, List<String> mounts) {
                     "new snapshots keep all later versions of all mounts, as before release 0.4.0",
                     "unless you read the versions between snapshots, run nokv snapshot settings --keep-history false"));
         }
-        return found.isEmpty() ? List.of(Finding.ok(CHECK, "each snapshot keeps only its own version")) : found;
+        if (found.isEmpty()) {
+            found.add(Finding.ok(CHECK, "each snapshot keeps only its own version"));
+        }
+        if (ahead != null) {
+            found.add(Finding.warning("clock", "the versions of the database are ahead of the clock until " + ahead
+                    + ", so FOR SYSTEM_TIME AS OF and nokv restore --as-of reject times",
+                    "correct the clock if it is behind; otherwise use versions and snapshots instead of times"));
+        }
+        return found;
     }
 }

@@ -37,7 +37,7 @@ final class SnapshotPin {
         if (version == null) {
             WaitFree.refuse();
             long resolved = new VersionNames(namespace, mount, state.get().zone(),
-                    time -> VersionTime.versionAsOf(time, clock.wallMillis(), namespace.readVersion()))
+                    time -> VersionTime.versionAsOf(time, clock.wallMillis(), namespace.readVersion(), clock))
                     .resolve(name, null);
             version = resolved == 0 ? namespace.readVersion() : resolved;
         }

@@ -171,7 +171,7 @@ public final class Execution implements Frame, AutoCloseable {
 
     @Override
     public long versionAsOf(long millis) {
-        return views.versionAsOf(millis, nowMillis);
+        return views.versionAsOf(millis, nowMillis, ports.clock());
     }
 
     /** Opens {@code operator} so that {@code scan}, which it must open at once, reads {@code input}. */

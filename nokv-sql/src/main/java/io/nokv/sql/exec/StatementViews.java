@@ -1,5 +1,6 @@
 package io.nokv.sql.exec;
 
+import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.error.SqlState;
@@ -83,7 +84,7 @@ public final class StatementViews {
     }
 
     /** Returns the version that has every commit up to the end of that millisecond. */
-    long versionAsOf(long millis, long nowMillis) {
+    long versionAsOf(long millis, long nowMillis, Clock clock) {
         if (millis < 0 && -millis >= VersionTime.MIN_VERSION) {
             // FOR VERSION AS OF passes the negated version in place of a time.
             return -millis;
@@ -91,7 +92,7 @@ public final class StatementViews {
         if (latest.get() == 0) {
             latest.compareAndSet(0, namespace.readVersion());
         }
-        return VersionTime.versionAsOf(millis, nowMillis, latest.get());
+        return VersionTime.versionAsOf(millis, nowMillis, latest.get(), clock);
     }
 
     @SuppressWarnings("ReferenceEquality") // The cache is for one instance.

@@ -268,6 +268,26 @@ final class TransactionsTest {
     }
 
     @Test
+    void aPastTimeIsRejectedWhileTheVersionsAreAheadOfTheClock() {
+        String asOf = "SELECT count(*) FROM dentries FOR SYSTEM_TIME AS OF ? WHERE mount = 'm'";
+        long year = 365 * 86_400_000L;
+        sql.fs.clock.stepWallMillis(year);
+        sql.update(ADD, "d");
+        sql.fs.clock.stepWallMillis(-year);
+        sql.fs.clock.passMillis(1_000);
+        sql.update(ADD, "e");
+        long noted = sql.fs.clock.wallMillis();
+        sql.fs.clock.passMillis(1_000);
+        assertEquals("55000", sql.state(asOf, noted));
+        assertEquals("55000", sql.state(asOf, noted + year / 2));
+        sql.fs.clock.passMillis(year);
+        sql.update(ADD, "f");
+        sql.fs.clock.passMillis(1_000);
+        sql.update(ADD, "g");
+        assertEquals(6L, sql.value(asOf, sql.fs.clock.wallMillis() - 1));
+    }
+
+    @Test
     void aCancelledStatementFailsAtItsNextStep() {
         SqlResult result = sql.session.execute(sql.session.prepare("SELECT name FROM dentries"), List.of(), 77, 0, 0);
         assertEquals("a", result.next()[0]);
