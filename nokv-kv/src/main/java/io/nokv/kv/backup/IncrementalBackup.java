@@ -61,6 +61,18 @@ public final class IncrementalBackup {
         }
     }
 
+    /** Starts a new slice at {@code key}, unless the rows around it are already stored. Call it before {@link #delegate} and the first step. */
+    public void splitUnreadAt(byte[] key) {
+        for (Task task : List.copyOf(own)) {
+            if (task.old().layers().isEmpty() && task.range().contains(key) && !slices.containsKey(key)) {
+                slices.put(key, Slice.unread(key));
+                own.remove(task);
+                own.add(new Task(task.old(), new KeyRange(task.range().from(), key)));
+                own.add(new Task(Slice.unread(key), new KeyRange(key, task.range().to())));
+            }
+        }
+    }
+
     /**
      * Offers the slices to their leaders. Call it before the first step, and only if the export {@linkplain ExportHeader#acceptsTasks accepts tasks}.
      *

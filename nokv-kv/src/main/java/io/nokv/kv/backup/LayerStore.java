@@ -11,4 +11,13 @@ public interface LayerStore {
      * @throws io.nokv.base.error.NokvException CORRUPTION if it is missing or damaged
      */
     byte[] get(String name);
+
+    /**
+     * Returns the size of a layer. A store may avoid reading it, and then misses damage that it has not been notified of.
+     *
+     * @throws io.nokv.base.error.NokvException CORRUPTION if it is missing or damaged
+     */
+    default long size(String name) {
+        return get(name).length;
+    }
 }

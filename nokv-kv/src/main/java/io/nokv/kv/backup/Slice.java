@@ -89,13 +89,26 @@ public record Slice(byte[] from, Timestamp version, long storedRows, byte[] dige
         }
         added.addAll(now.subList(next, now.size()));
         if (runs.isEmpty() && added.isEmpty()) {
-            return new Slice(from, newVersion, storedRows, digest, layers);
+            return unchangedAt(newVersion);
         }
         if (layers.size() >= MAX_LAYERS || storedRows + added.size() > 2L * now.size()) {
             return of(from, newVersion, now, store);
         }
         return new Slice(from, newVersion, storedRows + added.size(), RowLists.digest(now),
                 Stream.concat(layers.stream(), Stream.of(store.put(layer(runs, added)))).toList());
+    }
+
+    Slice withLayers(List<String> others) {
+        return new Slice(from, version, storedRows, digest, List.copyOf(others));
+    }
+
+    Slice unchangedAt(Timestamp newVersion) {
+        return new Slice(from, newVersion, storedRows, digest, layers);
+    }
+
+    /** Returns a layer that neither removes nor adds rows. */
+    static byte[] emptyLayer() {
+        return layer(List.of(), List.of());
     }
 
     /** @param runs pairs of the number of rows that stay and the number of following rows that go */

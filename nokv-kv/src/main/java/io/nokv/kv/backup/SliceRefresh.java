@@ -9,10 +9,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one slice to the version of an export, page by page. It requests the rows that are newer than the slice and predicts which old ones are gone.
+ * Brings one slice to the version of an export, page by page. If a {@link SliceProbe} finds it unchanged, its rows are not read at all.
+ *
+ * <p>Otherwise it requests the rows that are newer than the slice and predicts which old ones are gone.
  * The page's digest shows whether that was right. It is wrong if a deletion has been collected since, or if the slice is from another history; the page is
  * then requested again by blocks. Not thread-safe.
  */
@@ -24,8 +27,11 @@ final class SliceRefresh {
     private final int sliceBytes;
     private final Consumer<Slice> finished;
     private final byte @Nullable [] end;
-    private final Timestamp since;
-    private final List<Row> oldRows;
+    private final Slice old;
+    private Timestamp since = Timestamp.ZERO;
+    private List<Row> oldRows = List.of();
+    /** Null once the slice is known to need its rows. */
+    private @Nullable SliceProbe probe;
     /** The slice that the buffered rows replace. */
     private Slice base;
     private List<Row> buffered = new ArrayList<>();
@@ -42,17 +48,21 @@ final class SliceRefresh {
         this.sliceBytes = sliceBytes;
         this.finished = finished;
         this.end = range.to();
-        List<Row> loaded = loadIntact(old, store);
-        this.base = loaded == null ? Slice.unread(old.from()) : old;
-        this.oldRows = loaded == null ? List.of() : loaded;
-        this.since = base.version();
-        this.request = new PageRequest(range, pageBytes(sliceBytes), since, List.of());
+        this.old = old;
+        SliceSummary summary = old.layers().isEmpty() ? null : unlessDamaged(() -> SliceSummary.read(old, store));
+        this.base = summary == null ? Slice.unread(old.from()) : summary.data();
+        this.probe = summary == null ? null : new SliceProbe(summary, end, header.version());
+        this.request = probe == null ? firstRequest() : probe.request();
+    }
+
+    private PageRequest firstRequest() {
+        return new PageRequest(new KeyRange(old.from(), end), pageBytes(sliceBytes), since, List.of());
     }
 
     /** Returns null for a damaged slice, which is then fetched in full. */
-    private static @Nullable List<Row> loadIntact(Slice slice, LayerStore store) {
+    private static <T> @Nullable T unlessDamaged(Supplier<T> read) {
         try {
-            return slice.load(store);
+            return read.get();
         } catch (NokvException e) {
             if (e.code() != FailureCode.CORRUPTION) {
                 throw e;
@@ -71,6 +81,31 @@ final class SliceRefresh {
 
     /** Takes the response to {@link #request}. Returns whether the slice is complete. */
     boolean accept(Page page) {
+        return probe == null ? acceptRows(page) : acceptDigest(probe, page);
+    }
+
+    private boolean acceptDigest(SliceProbe running, Page page) {
+        SliceProbe.Result result = running.accept(page);
+        switch (result) {
+            case PENDING -> request = running.request();
+            case UNCHANGED -> finished.accept(old.unchangedAt(header.version()));
+            case UNKNOWN -> {
+                probe = null;
+                List<Row> loaded = unlessDamaged(() -> base.load(store));
+                base = loaded == null ? Slice.unread(old.from()) : base;
+                oldRows = loaded == null ? List.of() : loaded;
+                since = base.version();
+                request = firstRequest();
+            }
+        }
+        return result == SliceProbe.Result.UNCHANGED;
+    }
+
+    private void finish(Slice data, List<Row> rows) {
+        finished.accept(SliceSummary.append(data, rows, sliceBytes, store));
+    }
+
+    private boolean acceptRows(Page page) {
         KeyRange covered = new KeyRange(request.range().from(), page.end());
         List<Row> rows = predicted == null ? predict(page, covered) : repair(page, predicted);
         if (!Arrays.equals(RowLists.digest(rows), page.digest())) {
@@ -93,9 +128,9 @@ final class SliceRefresh {
             request = new PageRequest(new KeyRange(next, end), request.maxBytes(), since, List.of());
             return false;
         }
-        finished.accept(base.layers().isEmpty()
+        finish(base.layers().isEmpty()
                 ? Slice.of(base.from(), header.version(), buffered, store)
-                : base.updated(oldRows, buffered, header.version(), store));
+                : base.updated(oldRows, buffered, header.version(), store), buffered);
         return true;
     }
 
@@ -108,7 +143,7 @@ final class SliceRefresh {
             return null;
         }
         Slice rest = Slice.unread(request.range().from());
-        finished.accept(Slice.of(base.from(), header.version(), buffered, store));
+        finish(Slice.of(base.from(), header.version(), buffered, store), buffered);
         finished.accept(rest);
         return new SliceTasks.Task(rest, request.range());
     }
@@ -150,7 +185,8 @@ final class SliceRefresh {
     /** Stores the first buffered rows as a slice of their own. */
     private void splitOff(int count) {
         splits++;
-        finished.accept(Slice.of(base.from(), header.version(), buffered.subList(0, count), store));
+        List<Row> first = buffered.subList(0, count);
+        finish(Slice.of(base.from(), header.version(), first, store), first);
         buffered = new ArrayList<>(buffered.subList(count, buffered.size()));
         base = Slice.unread(buffered.getFirst().key());
         finished.accept(base);

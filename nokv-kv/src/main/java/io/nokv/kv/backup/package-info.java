@@ -9,6 +9,7 @@
  *        | escaped(user key) u64:~commitTs      a version of a row
  * rows   = u8:compression varint:rawBytes bytes:(varint:sharedKeyBytes bytes:keyRest bytes:value u8:isLong [bytes:longValue])*
  * layer  = varint:count (varint:kept varint:removed)* rows     runs of the rows below that stay and go, then the new rows
+ * summary = layer varint:count (bytes:firstKey bytes:sha256)*  an empty last layer, with the digests of blocks of rows
  * index  = u8:format(1) header u64:changesFloor varint:count slice* u32:crc32c
  * slice  = bytes:firstKey u64:version varint:storedRows bytes:sha256 varint:count text:layer*
  * </pre>
