@@ -113,6 +113,24 @@ tests:
         eval_time: 80m
         exp_samples: [{ labels: '{job="never"}', value: 1 }, { labels: '{job="stopped"}', value: 1 }]
 
+  - name: a backup without a hold, damage and a late verification fire on the leader's values
+    interval: 1m
+    input_series:
+      - { series: 'nokv_backup_unheld{job="bad", instance="leader"}', values: "1x20" }
+      - { series: 'nokv_backup_unheld{job="bad", instance="other"}', values: "0x20" }
+      - { series: 'nokv_backup_unheld{job="good", instance="leader"}', values: "0x20" }
+      - { series: 'nokv_backup_damaged_files{job="bad", instance="leader"}', values: "0x20" }
+      - { series: 'nokv_backup_missing_blobs{job="bad", instance="leader"}', values: "2x20" }
+      - { series: 'nokv_backup_verification_overdue_seconds{job="bad", instance="leader"}', values: "90000+60x20" }
+      - { series: 'nokv_backup_verification_overdue_seconds{job="good", instance="leader"}', values: "0+60x20" }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertname=~"NokvBackup.*", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="NokvBackupNotHeld", job="bad"}', value: 1 }
+          - { labels: '{alertname="NokvBackupDamaged", job="bad"}', value: 1 }
+          - { labels: '{alertname="NokvBackupNotVerified", job="bad"}', value: 1 }
+
   - name: a source that falls behind fires across a change of the leader, and a short outage does not
     interval: 1m
     input_series:

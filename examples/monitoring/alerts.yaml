@@ -85,6 +85,21 @@ groups:
         for: 15m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.job }} has no recent backup", description: "The log of the leader has the reason." }
+      - alert: NokvBackupNotHeld
+        expr: max by (job) (nokv_backup_unheld) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The last backup of {{ $labels.job }} does not protect its blobs", description: "The log of the leader has the reason." }
+      - alert: NokvBackupDamaged
+        expr: max by (job) (nokv_backup_damaged_files + nokv_backup_missing_blobs) > 0
+        for: 15m
+        labels: { severity: critical }
+        annotations: { summary: "A backup of {{ $labels.job }} is damaged or lacks blobs", description: "Run nokv backup --verify." }
+      - alert: NokvBackupNotVerified
+        expr: max by (job) (nokv_backup_verification_overdue_seconds) > 86400
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The verification of the backups of {{ $labels.job }} is a day late", description: "The log of the leader has the reason." }
       - alert: NokvSourceNotFollowed
         expr: max by (job, mount, directory) (nokv_source_active) == 0
         for: 5m

@@ -61,7 +61,8 @@ public interface Contents {
 
     /**
      * Holds the blobs of the retained history and of all snapshots, for a backup that starts within ten minutes. Returns the existing hold if the id
-     * is in use. Only for administrators, like all calls on holds.
+     * is in use, and extends a finished one so that it lasts for at least {@code ttlMillis} from now.
+     * Only for administrators, like all calls on holds.
      */
     default BackupHold beginHold(String id, String destination, long ttlMillis) {
         throw NamespaceException.notImplemented(this, "beginHold");

@@ -82,6 +82,21 @@ class BackupHoldTest {
     }
 
     @Test
+    void aFinishedHoldIsExtendedButNeverShortened() {
+        try (ContentFixture t = new ContentFixture()) {
+            BlobId blob = newFile(t, "f");
+            BackupHold hold = backUp(t, "h", MONTH_MILLIS);
+            t.fs.unlink(ROOT, "f");
+            assertEquals(hold, t.contents().beginHold("h", "/backups", 1));
+            t.contents().beginHold("h", "/backups", 2 * MONTH_MILLIS);
+            t.fs.clock.passMillis(MONTH_MILLIS);
+            assertEquals(NONE, t.expire());
+            t.fs.clock.passMillis(MONTH_MILLIS);
+            assertEquals(Set.of(blob), t.drain());
+        }
+    }
+
+    @Test
     void anUnfinishedHoldKeepsItsBlobsAndIsNarrowedWhenItFinishes() {
         try (ContentFixture t = new ContentFixture()) {
             BackupHold begun = t.contents().beginHold("slow", "/backups", MONTH_MILLIS);

@@ -31,8 +31,12 @@ public record Backup(String name, long version, String layout, List<Part> parts,
      * @param restoreId the id of the restore that created the database, or 0
      * @param fromVersion the first version that can be restored
      * @param hold the id of the backup's hold; empty if it has none
+     * @param takenAtMillis the clock of the job when the version was chosen; 0 before release 0.5.0
+     * @param isScheduled whether a schedule is known to have taken it; false before release 0.5.0
+     * @param tiers the names of the tiers for which it is the backup of its period
      */
-    public record Origin(String database, long restoreId, long fromVersion, String hold) {
+    public record Origin(String database, long restoreId, long fromVersion, String hold, long takenAtMillis,
+            boolean isScheduled, List<String> tiers) {
         /** Returns a key that differs between a database and each copy that was restored from it. */
         String incarnation() {
             return database + "/" + restoreId;
@@ -80,9 +84,11 @@ public record Backup(String name, long version, String layout, List<Part> parts,
                 .append("\",\"version\":\"").append(version).append("\",\"layout\":\"").append(layout)
                 .append('"');
         if (origin != null) {
-            out.append(",\"origin\":").append(JSON.createObjectNode().put("database", origin.database)
+            ObjectNode fields = JSON.createObjectNode().put("database", origin.database)
                     .put("restore", Long.toString(origin.restoreId)).put("from", Long.toString(origin.fromVersion))
-                    .put("hold", origin.hold));
+                    .put("hold", origin.hold).put("taken", origin.takenAtMillis).put("scheduled", origin.isScheduled);
+            origin.tiers.forEach(fields.putArray("tiers")::add);
+            out.append(",\"origin\":").append(fields);
         }
         out.append(",\"parts\":[");
         String between = "\n";
@@ -124,12 +130,15 @@ public record Backup(String name, long version, String layout, List<Part> parts,
                         Integer.parseUnsignedInt(part.path("crc32c").asText(), 16)));
             }
             JsonNode origin = list.path("origin");
+            List<String> tiers = new ArrayList<>();
+            origin.path("tiers").forEach(tier -> tiers.add(tier.asText()));
             Backup read = new Backup(list.path("name").asText(), Long.parseLong(list.path("version").asText()),
                     list.path("layout").asText(), parts, origin.isMissingNode()
                             ? null
                             : new Origin(origin.path("database").asText(),
                                     Long.parseLong(origin.path("restore").asText()),
-                                    Long.parseLong(origin.path("from").asText()), origin.path("hold").asText()));
+                                    Long.parseLong(origin.path("from").asText()), origin.path("hold").asText(),
+                                    origin.path("taken").asLong(), origin.path("scheduled").asBoolean(), tiers));
             if (!read.name.equals(name)) {
                 throw damaged(name, "it belongs to a different backup, " + read.name);
             }

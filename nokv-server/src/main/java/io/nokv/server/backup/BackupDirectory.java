@@ -43,13 +43,19 @@ public final class BackupDirectory implements AutoCloseable {
     /** Null when nothing may be changed. */
     private final AutoCloseable lock;
 
+    private final DamageMarks marks;
+    /** The parts that failed a read of this object. */
+    private final Set<Part> unreadable = new HashSet<>();
+
     private boolean isRemote;
+    private boolean trustsParts;
     private String unfinishedSuffix = UNFINISHED;
 
     private BackupDirectory(Vfs files, String shown, AutoCloseable lock) {
         this.files = files;
         this.shown = shown;
         this.lock = lock;
+        this.marks = new DamageMarks(files);
     }
 
     /**
@@ -66,7 +72,24 @@ public final class BackupDirectory implements AutoCloseable {
     /** Notes that the files are in a bucket, where each read is a request. */
     BackupDirectory inBucket() {
         isRemote = true;
+        return trustingParts();
+    }
+
+    /** Lets a backup reuse a stored part without reading it, unless it is marked as damaged. */
+    BackupDirectory trustingParts() {
+        trustsParts = true;
         return this;
+    }
+
+    /** Makes a backup read every part that it reuses. Returns false if it already did. */
+    boolean stopTrustingParts() {
+        boolean didTrust = trustsParts;
+        trustsParts = false;
+        return didTrust;
+    }
+
+    DamageMarks marks() {
+        return marks;
     }
 
     /** Gives the unfinished parts names of their own, because another node may write the same part. An object in a bucket appears only when it is whole. */
@@ -215,12 +238,12 @@ public final class BackupDirectory implements AutoCloseable {
 
     /** Returns the origin of a backup, from its rows if its list has none. */
     public Backup.Origin origin(Backup backup) {
-        return backup.origin() != null ? backup.origin() : readOrigin(backup, "");
-    }
-
-    Backup.Origin readOrigin(Backup backup, String hold) {
+        if (backup.origin() != null) {
+            return backup.origin();
+        }
         try (BackupCatalog catalog = catalog(backup)) {
-            return new Backup.Origin(catalog.database(), catalog.restoreId(), catalog.oldestVersion(), hold);
+            return new Backup.Origin(catalog.database(), catalog.restoreId(), catalog.oldestVersion(), "", 0, false,
+                    List.of());
         }
     }
 
@@ -245,8 +268,8 @@ public final class BackupDirectory implements AutoCloseable {
     public record Added(Backup backup, int newParts, long newBytes, long directBytes) {}
 
     /**
-     * Adds a backup of the database. What an interrupted call or an earlier backup brought is read and checked, and fetched again only when it
-     * is damaged: so the new backup is whole, and mends those that share the part.
+     * Adds a backup of the database. It reuses the parts of earlier and interrupted backups, and fetches the missing and damaged ones again, which also
+     * repairs the backups that share them.
      *
      * @param fetched hears of bytes as they come, and may wait
      */
@@ -294,6 +317,8 @@ public final class BackupDirectory implements AutoCloseable {
             out.sync();
         }
         files.rename(path(part) + unfinishedSuffix, path(part));
+        unreadable.remove(part);
+        marks.remove(part);
         return true;
     }
 
@@ -302,9 +327,21 @@ public final class BackupDirectory implements AutoCloseable {
         ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(part.bytes()));
         if (!files.exists(path(part)) || files.size(path(part)) != part.bytes()
                 || checksum(part, content::put) != part.checksum()) {
-            throw new NokvException(FailureCode.CORRUPTION, "backup file " + path(part) + " is missing or damaged");
+            unreadable.add(part);
+            throw missingOrDamaged(part);
         }
         return content.array();
+    }
+
+    /** Throws CORRUPTION unless a backup can reuse the part. */
+    void require(Part part) {
+        if (!has(part)) {
+            throw missingOrDamaged(part);
+        }
+    }
+
+    private static NokvException missingOrDamaged(Part part) {
+        return new NokvException(FailureCode.CORRUPTION, "backup file " + path(part) + " is missing or damaged");
     }
 
     /** Replaces a file that belongs to no backup, after all parts are durable. */
@@ -330,8 +367,14 @@ public final class BackupDirectory implements AutoCloseable {
     }
 
     private boolean has(Part part) {
-        return files.exists(path(part)) && files.size(path(part)) == part.bytes()
-                && checksum(part, _ -> {}) == part.checksum();
+        if (unreadable.contains(part) || !files.exists(path(part)) || files.size(path(part)) != part.bytes()) {
+            return false;
+        }
+        if ((!trustsParts || marks.contains(part)) && checksum(part, _ -> {}) != part.checksum()) {
+            return false;
+        }
+        marks.remove(part);
+        return true;
     }
 
     private void fetch(DatabaseCopy copy, DatabaseCopy.File file, Part part, LongConsumer fetched) {
@@ -356,25 +399,31 @@ public final class BackupDirectory implements AutoCloseable {
                             + " bytes with checksum " + Part.hex(part.checksum()));
         }
         files.rename(path + UNFINISHED, path);
+        marks.remove(part);
     }
 
     /** Reads every byte of a backup. Returns a sentence about each part that is not as it was written, which names it. */
     public List<String> verify(Backup backup) {
-        List<String> damages = new ArrayList<>();
-        for (Part part : backup.parts()) {
-            String path = path(part);
-            if (!files.exists(path)) {
-                damages.add(path + " is missing");
-                continue;
-            }
-            long bytes = files.size(path);
-            if (bytes != part.bytes()) {
-                damages.add(path + " has " + bytes + " bytes, expected " + part.bytes());
-            } else if (checksum(part, _ -> {}) != part.checksum()) {
-                damages.add(path + " is damaged: its checksum does not match");
-            }
+        return backup.parts().stream().flatMap(part -> verify(part, _ -> {}).stream()).toList();
+    }
+
+    /**
+     * Reads every byte of a part, and describes its damage, if any.
+     *
+     * @param read receives the size of each piece that is read, and may wait or fail
+     */
+    Optional<String> verify(Part part, LongConsumer read) {
+        String path = path(part);
+        if (!files.exists(path)) {
+            return Optional.of(path + " is missing");
         }
-        return damages;
+        long bytes = files.size(path);
+        if (bytes != part.bytes()) {
+            return Optional.of(path + " has " + bytes + " bytes, expected " + part.bytes());
+        }
+        return checksum(part, chunk -> read.accept(chunk.remaining())) == part.checksum()
+                ? Optional.empty()
+                : Optional.of(path + " is damaged: its checksum does not match");
     }
 
     /** What {@code next} takes piece by piece; each buffer is lent. */
@@ -436,6 +485,7 @@ public final class BackupDirectory implements AutoCloseable {
         names().forEach(name -> read(name).parts().forEach(part -> needed.add(part.file())));
         files.list(PARTS).stream().filter(name -> !needed.contains(name))
                 .forEach(name -> files.delete(PARTS + "/" + name));
+        marks.retain(needed);
     }
 
     @Override

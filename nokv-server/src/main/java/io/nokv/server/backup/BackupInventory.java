@@ -2,10 +2,12 @@ package io.nokv.server.backup;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.sql.exec.VersionTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The backups of a location with their databases, as a restore chooses among them.
@@ -14,8 +16,17 @@ import java.util.Map;
  * @param unreadable the error of each backup whose database is unknown, by its name
  */
 public record BackupInventory(List<Entry> entries, Map<String, String> unreadable) {
-    /** A backup, without its list of parts. */
-    public record Entry(String name, long version, int files, long bytes, Backup.Origin origin) {}
+    /**
+     * A backup, without its list of parts.
+     *
+     * @param takenAtMillis the time by the clock of the job
+     */
+    public record Entry(String name, long version, int files, long bytes, long takenAtMillis, Backup.Origin origin) {
+        static Entry of(Backup backup, Backup.Origin origin) {
+            return new Entry(backup.name(), backup.version(), backup.parts().size(), backup.bytes(),
+                    origin.takenAtMillis() == 0 ? backup.created().toEpochMilli() : origin.takenAtMillis(), origin);
+        }
+    }
 
     /** Reads the lists of all backups. It skips those that are pruned meanwhile. */
     public static BackupInventory read(BackupDirectory backups) {
@@ -24,8 +35,7 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
         for (String name : backups.names()) {
             try {
                 Backup backup = backups.read(name);
-                entries.add(new Entry(name, backup.version(), backup.parts().size(), backup.bytes(),
-                        backups.origin(backup)));
+                entries.add(Entry.of(backup, backups.origin(backup)));
             } catch (NokvException e) {
                 if (e.code() != FailureCode.FILE_NOT_FOUND || backups.names().contains(name)) {
                     unreadable.put(name, String.valueOf(e.getMessage()));
@@ -35,10 +45,25 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
         return new BackupInventory(entries, unreadable);
     }
 
-    /** Returns the newest backup of each database. A restored copy counts as another database. */
-    List<Entry> newestOfEachDatabase() {
+    /** Returns the newest accepted backup of each database. A restored copy counts as another database. */
+    public List<Entry> newestOfEachDatabase(Predicate<Entry> isAccepted) {
         Map<String, Entry> newest = new LinkedHashMap<>();
-        entries.forEach(entry -> newest.put(entry.origin.incarnation(), entry));
+        entries.stream().filter(isAccepted).forEach(entry -> newest.put(entry.origin.incarnation(), entry));
         return List.copyOf(newest.values());
+    }
+
+    /**
+     * Returns the last version in a backup whose time may be wrong, or 0.
+     *
+     * <p>Versions never decrease. After a clock that was ahead has been corrected, they therefore do not show the times of their commits until the
+     * clock catches up. A backup that was taken meanwhile proves this for all backups with a version after its time, and so does the caller's clock.
+     */
+    long lastMistimedVersion(Entry backup, long nowMillis) {
+        return entries.stream()
+                .filter(other -> VersionTime.isAhead(other.version, other.takenAtMillis)
+                        && VersionTime.isAhead(backup.version, other.takenAtMillis)
+                        && other.origin.incarnation().equals(backup.origin.incarnation()))
+                .mapToLong(Entry::version)
+                .reduce(VersionTime.isAhead(backup.version, nowMillis) ? backup.version : 0, Math::max);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,8 @@ public final class BackupJob {
 
     /** The file with a random id of the location. It starts the ids of the holds, because two machines can have different directories of one name. */
     private static final String LOCATION_ID = "nokv.id";
+    /** The part of a hold's id that marks a scheduled backup. */
+    private static final String SCHEDULED = "-auto-";
     /** The failures of a database that can be read, but cannot store a hold. */
     private static final Set<Reason> CANNOT_HOLD = Set.of(Reason.UNSUPPORTED, Reason.READ_ONLY, Reason.NO_SPACE,
             Reason.TOO_LARGE);
@@ -36,10 +39,14 @@ public final class BackupJob {
      * The settings of a job.
      *
      * @param destination the {@linkplain BackupLocation#canonical canonical} address of the location
-     * @param keep the number of backups to keep; 0 for all
      * @param holdMillis the lifetime of the hold; 0 for none
      */
-    public record Options(String destination, int keep, long holdMillis) {}
+    public record Options(String destination, Retention retention, long holdMillis) {
+        /** Creates the settings of a manual backup, which keeps the newest {@code keep} backups, or all if that is 0. */
+        public Options(String destination, int keep, long holdMillis) {
+            this(destination, Retention.manual(keep), holdMillis);
+        }
+    }
 
     /** The outcome of a job. The hold is null if the backup holds no blobs. */
     public record Result(BackupDirectory.Added added, @Nullable BackupHold hold, int removed, List<String> warnings) {}
@@ -47,7 +54,7 @@ public final class BackupJob {
     private final Namespace namespace;
     private final BackupDirectory backups;
     private final Options options;
-    private final String holdPrefix;
+    private final String locationId;
     private final List<String> warnings = new ArrayList<>();
     /** Whether the list of the backup may have been written. */
     private boolean mayBeComplete;
@@ -56,7 +63,7 @@ public final class BackupJob {
         this.namespace = namespace;
         this.backups = backups;
         this.options = options;
-        this.holdPrefix = locationId(backups) + "-";
+        this.locationId = locationId(backups);
     }
 
     /**
@@ -76,6 +83,11 @@ public final class BackupJob {
             rest = rest.substring(rest.offsetByCodePoints(0, 1));
         }
         return rest;
+    }
+
+    /** Returns whether a schedule of release 0.5.0 or later has taken a hold. */
+    static boolean isScheduled(BackupHold hold) {
+        return hold.id().contains(SCHEDULED);
     }
 
     private static String locationId(BackupDirectory backups) {
@@ -99,10 +111,10 @@ public final class BackupJob {
         BackupHold hold = holdId.isEmpty()
                 ? null
                 : namespace.contents().finishHold(holdId, backup.name(), backup.version());
-        if (options.keep == 0) {
+        if (options.retention.keep() == 0) {
             return new Result(added, hold, 0, warnings);
         }
-        Pruning pruning = Pruning.run(backups, backup, options.keep);
+        Pruning pruning = Pruning.run(backups, backup, options.retention, hold == null ? liveHolds() : Set.of());
         warnings.addAll(pruning.warnings());
         try {
             pruning.removed().stream().map(Backup.Origin::hold).filter(id -> !id.isEmpty())
@@ -113,12 +125,24 @@ public final class BackupJob {
         return new Result(added, hold, pruning.removed().size(), warnings);
     }
 
+    /** Returns the ids of the holds that have not expired. A server of a release without holds has none. */
+    private Set<String> liveHolds() {
+        try {
+            return namespace.contents().holds().stream().map(BackupHold::id).collect(Collectors.toSet());
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return Set.of();
+        }
+    }
+
     /** Returns the id of a new hold, or an empty string if the database cannot store one. */
     private String beginHold() {
         try {
             reconcileHolds();
-            return namespace.contents().beginHold(holdPrefix + randomHex() + randomHex(),
-                    shortened(options.destination), options.holdMillis).id();
+            String id = locationId + (options.retention.isScheduled() ? SCHEDULED : "-") + randomHex() + randomHex();
+            return namespace.contents().beginHold(id, shortened(options.destination), options.holdMillis).id();
         } catch (NamespaceException e) {
             if (!CANNOT_HOLD.contains(e.reason())) {
                 throw e;
@@ -131,17 +155,30 @@ public final class BackupJob {
     /** Drops this location's holds that have no backup, and finishes those that have one. The lock excludes any job that is still running. */
     private void reconcileHolds() {
         List<BackupHold> own = namespace.contents().holds().stream().filter(
-                hold -> hold.id().startsWith(holdPrefix) && hold.destination().equals(shortened(options.destination)))
+                hold -> hold.id().startsWith(locationId + "-")
+                        && hold.destination().equals(shortened(options.destination)))
                 .toList();
         List<String> names = backups.names();
         Map<String, Backup> byHold = own.stream().allMatch(BackupHold::isFinished) ? Map.of() : backupsByHold(names);
         for (BackupHold hold : own) {
             Backup backup = byHold.get(hold.id());
             if (!hold.isFinished() && backup != null && backup.version() <= hold.toVersion()) {
-                namespace.contents().finishHold(hold.id(), backup.name(), backup.version());
+                finishOrDrop(hold, backup);
             } else if (!names.contains(hold.backup())) {
                 namespace.contents().dropHold(hold.id());
             }
+        }
+    }
+
+    /** Drops a hold that began after its backup. {@link HoldRenewal} creates one if it races with a drop. */
+    private void finishOrDrop(BackupHold hold, Backup backup) {
+        try {
+            namespace.contents().finishHold(hold.id(), backup.name(), backup.version());
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.INVALID_ARGUMENT) {
+                throw e;
+            }
+            namespace.contents().dropHold(hold.id());
         }
     }
 
@@ -164,7 +201,7 @@ public final class BackupJob {
 
     private BackupDirectory.Added copyOrDropHold(String holdId, Clock clock, LongConsumer fetched) {
         try {
-            return copy(holdId, clock, fetched);
+            return copyAndRepair(holdId, clock, fetched);
         } catch (RuntimeException e) {
             // After an IO_ERROR the server may be gone, and the call would only wait for it.
             boolean isReachable = !(e instanceof NamespaceException failure) || failure.reason() != Reason.IO_ERROR;
@@ -179,13 +216,37 @@ public final class BackupJob {
         }
     }
 
+    /** Repeats the copy with a check of every part if one that it reused turns out to be damaged. Otherwise all backups would fail until a verification. */
+    private BackupDirectory.Added copyAndRepair(String holdId, Clock clock, LongConsumer fetched) {
+        try {
+            return copy(holdId, clock, fetched);
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.CORRUPTION || mayBeComplete || !backups.stopTrustingParts()) {
+                throw e;
+            }
+            warnings.add("the backup has checked all its files, because one was damaged: " + e.getMessage());
+            return copy(holdId, clock, fetched);
+        }
+    }
+
+    /** Call this when the version of the backup has just been chosen. Only a backup with a hold joins tiers, because only it can be restored much later. */
+    private BackupDirectory.Describer describer(String holdId, Clock clock) {
+        long takenAtMillis = clock.wallMillis();
+        Retention retention = options.retention;
+        return draft -> {
+            Backup.Origin stored = backups.origin(draft);
+            List<String> tiers = holdId.isEmpty() || retention.tiers().isEmpty()
+                    ? List.of()
+                    : retention.dueTiers(Pruning.candidates(backups, stored, retention, new ArrayList<>()),
+                            takenAtMillis);
+            mayBeComplete = true;
+            return new Backup.Origin(stored.database(), stored.restoreId(), stored.fromVersion(), holdId, takenAtMillis,
+                    retention.isScheduled(), tiers);
+        };
+    }
+
     /** Copies the rows of a cluster or a PostgreSQL store, or else the files of a single server, a stopped node or a node of release 0.2.0. */
     private BackupDirectory.Added copy(String holdId, Clock clock, LongConsumer fetched) {
-        BackupDirectory.Describer describer = draft -> {
-            Backup.Origin origin = backups.readOrigin(draft, holdId);
-            mayBeComplete = true;
-            return origin;
-        };
         ClusterCopy rows;
         try {
             rows = namespace.copyCluster();
@@ -194,11 +255,11 @@ public final class BackupJob {
                 throw e;
             }
             try (DatabaseCopy files = namespace.copyDatabase()) {
-                return backups.add(files, clock, fetched, describer);
+                return backups.add(files, clock, fetched, describer(holdId, clock));
             }
         }
         try (rows) {
-            return new RowBackups(backups).add(rows, clock, fetched, describer);
+            return new RowBackups(backups).add(rows, clock, fetched, describer(holdId, clock));
         }
     }
 }

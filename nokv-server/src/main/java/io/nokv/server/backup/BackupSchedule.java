@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.config.BackupSection;
+import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.metrics.Exposition;
 import io.nokv.server.s3.S3Connection;
 import java.lang.System.Logger.Level;
@@ -18,11 +19,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled backups of a server. The finished holds in the database show when the last one was taken, so all servers of the database report the
- * same age, and the schedule continues after a restart or on a new leader. Thread-safe.
+ * The scheduled backups of a server, their verification and the renewal of their holds. The finished holds in the database show when the last one was taken, so all
+ * servers of the database report the same age, and the schedule continues after a restart or on a new leader. Thread-safe.
  */
 public final class BackupSchedule implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackupSchedule.class.getName());
@@ -30,6 +32,7 @@ public final class BackupSchedule implements AutoCloseable {
     private static final long MAX_RETRY_MILLIS = 60_000;
     /** A backup from further in the future was taken with a wrong clock, and must not suspend the schedule. */
     private static final long MAX_SKEW_MILLIS = 60_000;
+    private static final long VERIFICATION_RETRY_MILLIS = 3_600_000;
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
     private static final long NONE = 0;
 
@@ -54,6 +57,7 @@ public final class BackupSchedule implements AutoCloseable {
 
     private final BackupSection config;
     private final BackupLocation location;
+    private final ServedDatabase database;
     private final Namespace namespace;
     private final Clock clock;
     private final BooleanSupplier leads;
@@ -62,19 +66,63 @@ public final class BackupSchedule implements AutoCloseable {
     private final AtomicLong failures = new AtomicLong();
     private volatile long lastGoodMillis = NONE;
     private volatile @Nullable Attempt lastAttempt;
-    /** The last backup for which the database could not store a hold. Only the thread uses this and the next fields. */
-    private long lastUnheldMillis = NONE;
-    private long retryAtNanos;
+    /** The start of the last backup for which the database could not store a hold. */
+    private volatile long lastUnheldMillis = NONE;
+    /** Null unless this server leads and has read the destination. */
+    private volatile @Nullable ScheduledVerification verified;
+    private volatile int damagedParts;
+    /** The finished holds of the destination, the oldest first. Only the thread uses this and the next fields. */
+    private List<BackupHold> holds = List.of();
+    private final Step renewal;
+    private final Step backup;
+    private final Step verification;
     private List<String> lastWarnings = List.of();
 
+    /** A kind of work that pauses after a failure. No failure may end the schedule or delay its other work. */
+    private final class Step {
+        private final String name;
+        private final long retryMillis;
+        private long retryAtNanos = clock.monotonicNanos();
+
+        Step(String name, long retryMillis) {
+            this.name = name;
+            this.retryMillis = retryMillis;
+        }
+
+        /** Runs {@code work} unless this step pauses. Returns the message of its failure, or null. */
+        @Nullable
+        String attempt(Runnable work) {
+            if (clock.monotonicNanos() - retryAtNanos < 0) {
+                return null;
+            }
+            try {
+                work.run();
+                return null;
+            } catch (RuntimeException | Error e) {
+                retryAtNanos = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(retryMillis);
+                if (closing.getCount() == 0) {
+                    return null;
+                }
+                boolean isExpected = e instanceof NokvException || e instanceof NamespaceException;
+                LOG.log(Level.ERROR, name + " " + location.text() + " failed and will be retried: " + e.getMessage(),
+                        isExpected ? null : e);
+                return Objects.requireNonNullElse(e.getMessage(), e.toString());
+            }
+        }
+    }
+
     /** @param leads whether this is the one server of the database that takes the backups now */
-    public BackupSchedule(BackupSection config, Namespace namespace, Clock clock, BooleanSupplier leads) {
+    public BackupSchedule(BackupSection config, ServedDatabase database, BooleanSupplier leads) {
         this.config = config;
         this.location = new BackupLocation(config.destination());
-        this.namespace = namespace;
-        this.clock = clock;
+        this.database = database;
+        this.namespace = database.namespace();
+        this.clock = database.ports().clock();
         this.leads = leads;
-        this.retryAtNanos = clock.monotonicNanos();
+        this.renewal = new Step("the renewal of the holds of the backups in", MAX_RETRY_MILLIS);
+        this.backup = new Step("the scheduled backup to", Math.min(config.intervalMillis(), MAX_RETRY_MILLIS));
+        this.verification = new Step("the verification of the backups in",
+                Math.min(config.verifyIntervalMillis(), VERIFICATION_RETRY_MILLIS));
     }
 
     public void start() {
@@ -91,57 +139,102 @@ public final class BackupSchedule implements AutoCloseable {
         }
     }
 
-    private void poll() {
-        try {
-            if (tryReadLastGood() && leads.getAsBoolean() && clock.monotonicNanos() - retryAtNanos >= 0
-                    && clock.wallMillis() - lastGoodMillis >= config.intervalMillis()) {
-                backUp();
-            }
-        } catch (RuntimeException | Error e) {
-            // No failure may end the schedule.
-            retryAtNanos = clock.monotonicNanos()
-                    + TimeUnit.MILLISECONDS.toNanos(Math.min(config.intervalMillis(), MAX_RETRY_MILLIS));
-            if (closing.getCount() > 0) {
-                failures.incrementAndGet();
-                lastAttempt = new Attempt(clock.wallMillis(), null, 0, 0, List.of(),
-                        Objects.requireNonNullElse(e.getMessage(), e.toString()));
-                boolean isExpected = e instanceof NokvException || e instanceof NamespaceException;
-                LOG.log(Level.ERROR, "the scheduled backup to " + location.text() + " failed and will be retried: "
-                        + e.getMessage(), isExpected ? null : e);
-            }
+    /** Does the work that is due. */
+    void poll() {
+        if (!renewAndBackUp()) {
+            verified = null;
+        } else if (lastGoodMillis != NONE && isVerificationDue(verified)) {
+            verification.attempt(this::verify);
         }
+    }
+
+    /** Returns false unless this server leads. */
+    private boolean renewAndBackUp() {
+        if (!tryReadLastGood() || !leads.getAsBoolean()) {
+            return false;
+        }
+        renewal.attempt(() -> HoldRenewal.run(namespace.contents(), holds, config, clock.wallMillis()));
+        String error = clock.wallMillis() - lastGoodMillis >= config.intervalMillis()
+                ? backup.attempt(this::backUp)
+                : null;
+        if (error != null) {
+            failures.incrementAndGet();
+            lastAttempt = new Attempt(clock.wallMillis(), null, 0, 0, List.of(), error);
+        }
+        return true;
     }
 
     /** Returns false while the database is unavailable, which its own probes report. */
     private boolean tryReadLastGood() {
         String destination = BackupJob.shortened(location.canonical());
         try {
-            List<BackupHold> holds = namespace.contents().holds();
+            holds = namespace.contents().holds().stream()
+                    .filter(hold -> hold.isFinished() && hold.destination().equals(destination)).toList();
             long latestPlausible = clock.wallMillis() + MAX_SKEW_MILLIS;
-            lastGoodMillis = holds.stream().filter(hold -> hold.isFinished() && hold.destination().equals(destination))
-                    .mapToLong(BackupHold::createdAtMillis).filter(millis -> millis <= latestPlausible)
+            lastGoodMillis = holds.stream().mapToLong(BackupHold::createdAtMillis)
+                    .filter(millis -> millis <= latestPlausible)
                     .reduce(lastUnheldMillis <= latestPlausible ? lastUnheldMillis : NONE, Math::max);
             return true;
-        } catch (NamespaceException | NokvException e) {
-            LOG.log(Level.DEBUG, "cannot read the time of the last backup", e);
+        } catch (RuntimeException | Error e) {
+            boolean isExpected = e instanceof NokvException || e instanceof NamespaceException;
+            LOG.log(isExpected ? Level.DEBUG : Level.ERROR, "cannot read the time of the last backup", e);
             return false;
         }
     }
 
+    private boolean isVerificationDue(@Nullable ScheduledVerification last) {
+        long now = clock.wallMillis();
+        return last == null || now - last.atMillis() >= config.verifyIntervalMillis()
+                || last.atMillis() > now + MAX_SKEW_MILLIS;
+    }
+
+    private void verify() {
+        LongConsumer progress = progress();
+        long[] polledAtNanos = {clock.monotonicNanos()};
+        try (S3Connection s3 = location.isBucket() ? connect() : null;
+                BackupDirectory backups = location.open(() -> Objects.requireNonNull(s3))) {
+            ScheduledVerification last = ScheduledVerification.read(backups);
+            if (last == null) {
+                // The first backup has just written or checked its files.
+                last = new ScheduledVerification(clock.wallMillis(), 0, 0).write(backups);
+            }
+            damagedParts = backups.marks().count();
+            verified = last;
+            if (isVerificationDue(last)) {
+                ScheduledVerification next = ScheduledVerification.run(backups, database, config, bytes -> {
+                    progress.accept(bytes);
+                    // A verification can take many intervals, so the backups continue in its pauses.
+                    if (clock.monotonicNanos() - polledAtNanos[0] >= TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
+                        renewAndBackUp();
+                        polledAtNanos[0] = clock.monotonicNanos();
+                    }
+                });
+                damagedParts = backups.marks().count();
+                verified = next;
+            }
+        }
+    }
+
+    /** Returns a listener for transferred bytes, which limits their rate and fails when the server closes. */
+    private LongConsumer progress() {
+        Pace pace = new Pace(config.rateBytes() == 0 ? null : config.rateBytes());
+        return bytes -> {
+            if (closing.getCount() == 0) {
+                throw new NamespaceException(Reason.CANCELLED, "the server is shutting down");
+            }
+            pace.took(bytes);
+        };
+    }
+
     private void backUp() {
         long startMillis = clock.wallMillis();
-        Pace pace = new Pace(config.rateBytes() == 0 ? null : config.rateBytes());
         BackupJob.Result result;
         try (S3Connection s3 = location.isBucket() ? connect() : null;
                 BackupDirectory backups = location.openOrCreate(() -> Objects.requireNonNull(s3), clock)) {
-            result = BackupJob.run(namespace, backups,
-                    new BackupJob.Options(location.canonical(), config.keep(), config.effectiveHoldMillis()), clock,
-                    bytes -> {
-                        if (closing.getCount() == 0) {
-                            throw new NamespaceException(Reason.CANCELLED, "the server is shutting down");
-                        }
-                        pace.took(bytes);
-                    });
+            result = BackupJob.run(namespace, backups.trustingParts(),
+                    new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis()),
+                    clock, progress());
+            damagedParts = backups.marks().count();
         }
         if (result.hold() == null) {
             lastUnheldMillis = startMillis;
@@ -178,7 +271,20 @@ public final class BackupSchedule implements AutoCloseable {
     /** Returns the metrics as Prometheus text. Does not block. */
     public String metrics() {
         long last = lastGoodMillis;
+        ScheduledVerification checked = verified;
         return new Exposition()
+                .metric("nokv_backup_unheld", "gauge", "1 if the last backup, taken by this server, holds no blobs.")
+                .sample(last != NONE && last == lastUnheldMillis ? 1.0 : 0.0)
+                .metric("nokv_backup_damaged_files", "gauge",
+                        "Files that a verification found damaged and no backup has replaced.")
+                .sample(checked == null ? 0.0 : (double) (damagedParts + checked.damagedLists()))
+                .metric("nokv_backup_missing_blobs", "gauge", "Held blobs that the last verification did not find.")
+                .sample(checked == null ? 0.0 : (double) checked.missingBlobs())
+                .metric("nokv_backup_verification_overdue_seconds", "gauge",
+                        "Time for which the next verification has been due.")
+                .sample(checked == null
+                        ? 0.0
+                        : Math.max(0, clock.wallMillis() - checked.atMillis() - config.verifyIntervalMillis()) / 1e3)
                 .metric("nokv_backup_age_seconds", "gauge",
                         "Time since the start of the last good backup. +Inf if there is none.")
                 .sample(last == NONE ? Double.POSITIVE_INFINITY : Math.max(0, clock.wallMillis() - last) / 1e3)

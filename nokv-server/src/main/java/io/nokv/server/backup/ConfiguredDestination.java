@@ -29,10 +29,19 @@ public record ConfiguredDestination(BackupSection config) implements SharedDesti
 
         @Override
         public byte[] get(String name) {
+            return layers.get(checked(name));
+        }
+
+        @Override
+        public long size(String name) {
+            return layers.size(checked(name));
+        }
+
+        private static String checked(String name) {
             if (!LAYER.matcher(name).matches()) {
                 throw NokvException.invalid("invalid backup request: " + name + " is not the name of a file with rows");
             }
-            return layers.get(name);
+            return name;
         }
 
         @Override
@@ -74,7 +83,8 @@ public record ConfiguredDestination(BackupSection config) implements SharedDesti
     static @Nullable Session open(BackupDirectory directory, @Nullable S3Connection s3, String token) {
         byte[] stored = directory.readNote(RowBackups.TOKEN);
         return stored != null && MessageDigest.isEqual(stored, token.getBytes(StandardCharsets.UTF_8))
-                ? new Access(s3, directory, new RowBackups(directory.asWriter(UUID.randomUUID().toString())))
+                ? new Access(s3, directory,
+                        new RowBackups(directory.trustingParts().asWriter(UUID.randomUUID().toString())))
                 : null;
     }
 

@@ -3,43 +3,35 @@ package io.nokv.server.backup;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The deletion of a database's old backups. A restored database counts as another one, because its original may still be running. Backups of releases
  * before 0.4.0 do not record that difference, and belong to both.
  *
  * @param removed the origins of the deleted backups
- * @param warnings a sentence about each backup that was kept because it is not known to belong to the database
+ * @param warnings the reasons for which old backups were kept
  */
 record Pruning(List<Backup.Origin> removed, List<String> warnings) {
-    /** Deletes all but the newest {@code keep} backups of the database from which {@code newest} was taken. */
-    static Pruning run(BackupDirectory backups, Backup newest, int keep) {
-        Backup.Origin database = backups.origin(newest);
-        List<String> names = backups.names();
-        Map<String, Backup.Origin> own = new LinkedHashMap<>();
+    /**
+     * Deletes the backups that {@code retention} does not keep, of the database from which {@code newest} was taken.
+     *
+     * @param heldIds the holds whose backups must stay, because the new one does not protect any blobs
+     */
+    static Pruning run(BackupDirectory backups, Backup newest, Retention retention, Set<String> heldIds) {
         List<String> warnings = new ArrayList<>();
-        for (String name : names.size() > keep ? names : List.<String>of()) {
-            try {
-                Backup backup = backups.read(name);
-                Backup.Origin origin = backups.origin(backup);
-                if (!origin.database().equals(database.database())) {
-                    warnings.add("backup " + name + " belongs to another database, so --keep does not delete it");
-                } else if (backup.origin() != null && origin.restoreId() != database.restoreId()) {
-                    warnings.add("backup " + name + " belongs to the original of this database or to a restored "
-                            + "copy, so --keep does not delete it");
-                } else {
-                    own.put(name, origin);
-                }
-            } catch (NokvException e) {
-                warnings.add("cannot check which database backup " + name
-                        + " belongs to, so --keep does not delete it: " + e.getMessage());
-            }
-        }
-        List<String> old = own.keySet().stream().limit(Math.max(0, own.size() - keep)).toList();
-        backups.remove(old);
+        List<BackupInventory.Entry> surplus = backups.names().size() > retention.keep()
+                ? retention.surplus(candidates(backups, backups.origin(newest), retention, warnings))
+                : List.of();
+        List<BackupInventory.Entry> old = new ArrayList<>(surplus);
+        spare(old, retention::lacksTierOf,
+                "they belong to an hourly, daily or monthly tier that is not configured here",
+                warnings);
+        spare(old, backup -> heldIds.contains(backup.origin().hold()),
+                "they hold their blobs, and the new backup does not", warnings);
+        backups.remove(old.stream().map(BackupInventory.Entry::name).toList());
         try {
             backups.removeUnusedParts();
         } catch (NokvException e) {
@@ -48,6 +40,46 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
             }
             warnings.add("no space is freed until this list is repaired or deleted: " + e.getMessage());
         }
-        return new Pruning(old.stream().map(own::get).toList(), warnings);
+        return new Pruning(old.stream().map(BackupInventory.Entry::origin).toList(), warnings);
+    }
+
+    private static void spare(List<BackupInventory.Entry> old, Predicate<BackupInventory.Entry> isSpared, String reason,
+            List<String> warnings) {
+        if (old.removeIf(isSpared)) {
+            warnings.add("some old backups were not deleted, because " + reason);
+        }
+    }
+
+    /** Returns the backups of a database to which {@code retention} applies, the oldest first. Adds a warning about each one of another database. */
+    static List<BackupInventory.Entry> candidates(BackupDirectory backups, Backup.Origin database, Retention retention,
+            List<String> warnings) {
+        List<BackupInventory.Entry> own = new ArrayList<>();
+        boolean hasEarlierRelease = false;
+        for (String name : backups.names()) {
+            try {
+                Backup backup = backups.read(name);
+                if (retention.isScheduled() && (backup.origin() == null || !backup.origin().isScheduled())) {
+                    hasEarlierRelease |= backup.origin() == null || backup.origin().takenAtMillis() == 0;
+                    continue;
+                }
+                Backup.Origin origin = backups.origin(backup);
+                if (!origin.database().equals(database.database())) {
+                    warnings.add("backup " + name + " belongs to another database, so --keep does not delete it");
+                } else if (backup.origin() != null && origin.restoreId() != database.restoreId()) {
+                    warnings.add("backup " + name + " belongs to the original of this database or to a restored "
+                            + "copy, so --keep does not delete it");
+                } else {
+                    own.add(BackupInventory.Entry.of(backup, origin));
+                }
+            } catch (NokvException e) {
+                warnings.add("cannot check which database backup " + name
+                        + " belongs to, so --keep does not delete it: " + e.getMessage());
+            }
+        }
+        if (hasEarlierRelease) {
+            warnings.add("the schedule does not delete backups of releases before 0.5.0, because they may be manual "
+                    + "ones; delete their NAME.json files when you no longer need them");
+        }
+        return own;
     }
 }

@@ -54,8 +54,13 @@ public final class Restore {
      * {@link #whole}.
      */
     public static Database look(BackupDirectory backups, RestorePoint point, DatabaseOptions options) {
+        requireWhole(backups, point.backup());
+        return lookVerified(backups, point, options);
+    }
+
+    /** As {@link #look}, for a backup that the caller has verified. */
+    static Database lookVerified(BackupDirectory backups, RestorePoint point, DatabaseOptions options) {
         Backup backup = point.backup();
-        requireWhole(backups, backup);
         if (backup.hasRows()) {
             return ReadOnlyDatabases.temporary(options, _ -> {}, rows(backups, point)::restore);
         }

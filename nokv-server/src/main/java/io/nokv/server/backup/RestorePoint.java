@@ -25,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  * @param rewind null for the backup's own version
  */
 public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> warnings) {
+    /** The explanation of a backup that has no {@link Coverage}. */
+    public static final String MISTIMED = "the versions in some backups were ahead of the clock, so they do not show "
+            + "the times of their commits; restore such a backup whole, or pass a version to --as-of";
+
     /** The times that a backup can restore, both inclusive. */
     public record Coverage(Instant from, Instant to) {
-        public static Coverage of(BackupInventory.Entry backup) {
-            return new Coverage(timeOf(Math.min(backup.origin().fromVersion(), backup.version())),
-                    timeOf(backup.version()));
+        /** Returns null if no time can be restored, because the versions of the backup were ahead of the clock. */
+        public static @Nullable Coverage of(BackupInventory.Entry backup, BackupInventory inventory, long nowMillis) {
+            Instant from = timeOf(Math.max(Math.min(backup.origin().fromVersion(), backup.version()),
+                    endOfMillis(timeOf(inventory.lastMistimedVersion(backup, nowMillis))).value() + 1));
+            return from.isAfter(timeOf(backup.version())) ? null : new Coverage(from, timeOf(backup.version()));
         }
 
         private static Instant timeOf(long version) {
@@ -52,7 +58,7 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
         if (name == null && backups.names().size() > 1) {
             BackupInventory inventory = BackupInventory.read(backups);
             requireChoice("the location has backups of several databases, or of a database and its restored copy",
-                    inventory.newestOfEachDatabase(), inventory);
+                    inventory.newestOfEachDatabase(_ -> true), inventory);
         }
         return new RestorePoint(backup, null, List.of());
     }
@@ -63,32 +69,67 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
      * @param name the only backup to consider, or null
      * @throws NokvException INVALID_ARGUMENT, naming the covered ranges, if none covers the time; or if backups of several databases may do so
      */
-    public static RestorePoint asOf(BackupDirectory backups, @Nullable String name, Instant time) {
-        if (name != null) {
-            backups.origin(backups.find(name)); // Fails for a missing or unreadable backup.
-        }
+    public static RestorePoint asOf(BackupDirectory backups, @Nullable String name, Instant time, long nowMillis) {
         BackupInventory inventory = BackupInventory.read(backups);
-        Map<String, BackupInventory.Entry> covering = new LinkedHashMap<>();
+        List<BackupInventory.Entry> covering = new ArrayList<>();
         List<Coverage> ranges = new ArrayList<>();
-        for (BackupInventory.Entry entry : inventory.entries()) {
-            if (name == null || name.equals(entry.name())) {
-                ranges.add(Coverage.of(entry));
-                if (ranges.getLast().contains(time)) {
-                    covering.putIfAbsent(entry.origin().incarnation(), entry);
+        boolean isMistimed = false;
+        for (BackupInventory.Entry entry : considered(backups, inventory, name)) {
+            isMistimed |= inventory.lastMistimedVersion(entry, nowMillis) != 0;
+            Coverage range = Coverage.of(entry, inventory, nowMillis);
+            if (range != null) {
+                ranges.add(range);
+                if (range.contains(time)) {
+                    covering.add(entry);
                 }
             }
         }
         if (covering.isEmpty()) {
             throw NokvException.invalid("no backup covers " + time + "; the covered ranges are: " + describe(ranges)
-                    + inventory.unreadable().values().stream().map(error -> "; " + error)
-                            .collect(Collectors.joining()));
+                    + (isMistimed ? "; " + MISTIMED : "") + unreadable(inventory));
         }
+        return first(backups, inventory, name, covering, time.toString(), endOfMillis(time));
+    }
+
+    /** Selects the first backup whose history has a version, as {@link #asOf} does for a time. It does not depend on any clock. */
+    public static RestorePoint atVersion(BackupDirectory backups, @Nullable String name, long version) {
+        BackupInventory inventory = BackupInventory.read(backups);
+        List<BackupInventory.Entry> covering = considered(backups, inventory, name).stream()
+                .filter(entry -> Math.min(entry.origin().fromVersion(), entry.version()) <= version
+                        && version <= entry.version())
+                .toList();
+        if (covering.isEmpty()) {
+            throw NokvException.invalid("no backup covers version " + version + unreadable(inventory));
+        }
+        return first(backups, inventory, name, covering, "version " + version, new Timestamp(version));
+    }
+
+    private static Timestamp endOfMillis(Instant time) {
+        return Timestamp.ofMillis(time.toEpochMilli() + 1).previous();
+    }
+
+    private static String unreadable(BackupInventory inventory) {
+        return inventory.unreadable().values().stream().map(error -> "; " + error).collect(Collectors.joining());
+    }
+
+    private static List<BackupInventory.Entry> considered(BackupDirectory backups, BackupInventory inventory,
+            @Nullable String name) {
         if (name == null) {
-            requireChoice("backups of several databases, or of a database and its restored copy, cover " + time,
-                    List.copyOf(covering.values()), inventory);
+            return inventory.entries();
         }
-        Backup backup = backups.read(covering.values().iterator().next().name());
-        Timestamp version = Timestamp.ofMillis(time.toEpochMilli() + 1).previous();
+        Backup named = backups.find(name);
+        return List.of(BackupInventory.Entry.of(named, backups.origin(named)));
+    }
+
+    private static RestorePoint first(BackupDirectory backups, BackupInventory inventory, @Nullable String name,
+            List<BackupInventory.Entry> covering, String moment, Timestamp version) {
+        if (name == null) {
+            Map<String, BackupInventory.Entry> byDatabase = new LinkedHashMap<>();
+            covering.forEach(entry -> byDatabase.putIfAbsent(entry.origin().incarnation(), entry));
+            requireChoice("backups of several databases, or of a database and its restored copy, cover " + moment,
+                    List.copyOf(byDatabase.values()), inventory);
+        }
+        Backup backup = backups.read(covering.getFirst().name());
         List<String> warnings = new ArrayList<>();
         return new RestorePoint(backup,
                 version.value() < backup.version() ? rewind(backups, backup, version, warnings) : null, warnings);

@@ -1,15 +1,18 @@
 package io.nokv.server.backup;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.kv.backup.BackupReader;
 import io.nokv.kv.backup.ExportHeader;
 import io.nokv.kv.backup.IncrementalBackup;
 import io.nokv.kv.backup.LayerStore;
 import io.nokv.kv.backup.SliceIndex;
 import io.nokv.kv.backup.SliceTasks;
+import io.nokv.kv.layout.VersionedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,8 @@ public final class RowBackups implements LayerStore {
             fetched.accept(response.length);
             return response;
         }, this, startingPoint(), IncrementalBackup.SLICE_BYTES);
+        // Each backup changes the settings with its hold, and reads them for its origin, so they get a small slice of their own.
+        backup.splitUnreadAt(Bytes.prefixEnd(VersionedKey.escapedBeginning(Keys.mountPrefix(Keys.SYSTEM_MOUNT))));
         boolean isShared = ExportHeader.acceptsTasks(copy.header()) && directory.isShareable();
         if (isShared) {
             String token = UUID.randomUUID().toString();
@@ -180,5 +185,12 @@ public final class RowBackups implements LayerStore {
     @Override
     public byte[] get(String name) {
         return directory.read(Part.ofFile(name));
+    }
+
+    @Override
+    public long size(String name) {
+        Part part = Part.ofFile(name);
+        directory.require(part);
+        return part.bytes();
     }
 }

@@ -6,6 +6,8 @@
  * <pre>
  * nokv.backup                             "nokv backup 1": marks the directory and its format
  * nokv.id                                 a random id, with which the ids of the holds start
+ * nokv.verified                           the time and the result of the schedule's last verification
+ * 000041-8388608-1a2b3c4d.sst.damaged     the mark of a part that a verification found damaged
  * parts/000041-8388608-1a2b3c4d.sst       a file of a store: its name, bytes and CRC32C; shared by all backups that it is in
  * 20261220T143005.123Z.json               a backup: the files of the store at its version. Written last
  * </pre>

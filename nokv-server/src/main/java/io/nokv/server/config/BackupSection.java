@@ -5,18 +5,22 @@ import io.nokv.content.s3.S3SettingsException;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.nio.file.Path;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The schedule of backups. An empty text selects the default of the environment.
  *
  * @param destination a directory, or {@code s3://BUCKET/PREFIX}; empty for no schedule
- * @param keep the number of backups to keep
+ * @param keep the number of newest backups to keep
+ * @param hourly the number of hours whose first backup is kept too; {@code daily} and {@code monthly} do the same for days and months
+ * @param verifyIntervalMillis the time between two verifications of all backups
  * @param holdMillis the lifetime of a backup's hold; 0 for {@link #effectiveHoldMillis the default}
  * @param rateBytes the bytes to copy per second; 0 for no limit
  */
 public record BackupSection(String destination, Long intervalMillis, Integer keep, Long holdMillis, Long rateBytes,
-        String endpoint, String region, String credentialsFile, String profile) {
+        String endpoint, String region, String credentialsFile, String profile, Integer hourly, Integer daily,
+        Integer monthly, Long verifyIntervalMillis) {
     private static final long DAY_MILLIS = 86_400_000;
     /** Half the default retention, so that the histories of successive backups overlap. */
     static final Bounds INTERVAL_MILLIS = new Bounds("backup.intervalMillis", 1_800_000, 1_000,
@@ -24,10 +28,25 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
     static final Bounds KEEP = new Bounds("backup.keep", 48, 1, 5_000);
     static final Bounds HOLD_MILLIS = new Bounds("backup.holdMillis", 0, 3_600_000, 36_500 * DAY_MILLIS);
     static final Bounds RATE_BYTES = new Bounds("backup.rateBytes", 0, 64 << 10, 1L << 40);
+    static final Bounds HOURLY = new Bounds("backup.hourly", 0, 0, 1_000);
+    static final Bounds DAILY = new Bounds("backup.daily", 0, 0, 1_000);
+    static final Bounds MONTHLY = new Bounds("backup.monthly", 0, 0, 1_000);
+    static final Bounds VERIFY_INTERVAL_MILLIS = new Bounds("backup.verifyIntervalMillis", DAY_MILLIS, 1_000,
+            365 * DAY_MILLIS);
 
+    /** Creates a schedule without tiers, which is verified daily. */
     public BackupSection(@Nullable String destination, @Nullable Long intervalMillis, @Nullable Integer keep,
             @Nullable Long holdMillis, @Nullable Long rateBytes, @Nullable String endpoint, @Nullable String region,
             @Nullable String credentialsFile, @Nullable String profile) {
+        this(destination, intervalMillis, keep, holdMillis, rateBytes, endpoint, region, credentialsFile, profile, null,
+                null, null, null);
+    }
+
+    public BackupSection(@Nullable String destination, @Nullable Long intervalMillis, @Nullable Integer keep,
+            @Nullable Long holdMillis, @Nullable Long rateBytes, @Nullable String endpoint, @Nullable String region,
+            @Nullable String credentialsFile, @Nullable String profile, @Nullable Integer hourly,
+            @Nullable Integer daily,
+            @Nullable Integer monthly, @Nullable Long verifyIntervalMillis) {
         this.destination = destination == null ? "" : checkedDestination(destination);
         this.intervalMillis = INTERVAL_MILLIS.of(intervalMillis);
         this.keep = KEEP.of(keep);
@@ -39,6 +58,14 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
                 ? ""
                 : LocalPath.field("backup.credentialsFile", credentialsFile);
         this.profile = profile == null ? "" : profile;
+        this.hourly = HOURLY.of(hourly);
+        this.daily = DAILY.of(daily);
+        this.monthly = MONTHLY.of(monthly);
+        this.verifyIntervalMillis = VERIFY_INTERVAL_MILLIS.of(verifyIntervalMillis);
+        if (this.holdMillis != 0 && this.hourly + this.daily + this.monthly > 0) {
+            throw ConfigException.ofField("backup.holdMillis", "cannot be combined with hourly, daily or monthly "
+                    + "backups, whose holds must last as long as they do; remove it");
+        }
         if (this.holdMillis != 0 && this.holdMillis < 2 * this.intervalMillis) {
             throw ConfigException.ofField("backup.holdMillis", "must be at least twice \"backup.intervalMillis\"");
         }
@@ -75,11 +102,12 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
         return !destination.isEmpty();
     }
 
-    /** Returns the lifetime of a hold. By default it lasts twice as long as its backup is kept, and at least 30 days. */
+    /** Returns the lifetime of a hold. By default it lasts twice as long as any backup is kept, and at least 30 days. */
     public long effectiveHoldMillis() {
-        return holdMillis != 0
-                ? holdMillis
-                : Math.clamp(2L * keep * intervalMillis, 30 * DAY_MILLIS, HOLD_MILLIS.most());
+        long keptMillis = LongStream.of(keep * intervalMillis, hourly * Math.max(intervalMillis, DAY_MILLIS / 24),
+                daily * Math.max(intervalMillis, DAY_MILLIS), monthly * Math.max(intervalMillis, 31 * DAY_MILLIS)).max()
+                .orElseThrow();
+        return holdMillis != 0 ? holdMillis : Math.clamp(2 * keptMillis, 30 * DAY_MILLIS, HOLD_MILLIS.most());
     }
 
     public S3Settings s3() {

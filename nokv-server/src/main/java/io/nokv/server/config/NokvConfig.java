@@ -356,7 +356,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 HttpSection.PORT, LogSection.SLOW_MILLIS, ClusterSection.REPLACE_AFTER_MILLIS,
                 UsersSection.MAX_CONNECTIONS, UsersSection.MAX_REQUESTS_PER_SECOND, UsersSection.MAX_WATCHES,
                 UsersSection.MAX_STATEMENT_MILLIS, BackupSection.INTERVAL_MILLIS, BackupSection.KEEP,
-                BackupSection.HOLD_MILLIS, BackupSection.RATE_BYTES, AvaticaSection.PORT);
+                BackupSection.HOLD_MILLIS, BackupSection.RATE_BYTES, BackupSection.HOURLY,
+                BackupSection.DAILY, BackupSection.MONTHLY, BackupSection.VERIFY_INTERVAL_MILLIS, AvaticaSection.PORT);
     }
 
     private static String text(String field, String value, String whenAbsent) {

@@ -7,6 +7,7 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.fsmeta.exec.content.StoredBlobs;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.read.SettingsRows;
@@ -126,6 +127,11 @@ public final class BackupCatalog implements AutoCloseable {
         }
         Mounts.Registered first = mounts.getFirst();
         return first.name() + "@" + Mounts.state(latest, first.mount(), first.name()).record().registeredAtMillis();
+    }
+
+    /** Returns whether any mount has had an upload. */
+    public boolean mayHaveBlobs() {
+        return mounts.stream().anyMatch(mount -> StoredBlobs.mayExist(latest, mount.mount()));
     }
 
     /** Returns the id of the restore that created the database, or 0. */

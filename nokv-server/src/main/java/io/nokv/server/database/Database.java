@@ -102,6 +102,11 @@ public final class Database implements ServedDatabase, AutoCloseable {
         return Fsck.check(transactions, transactions.latest(), findings);
     }
 
+    /** Releases the blobs that nothing keeps any more, and waits for that. */
+    public void collectBlobs() {
+        namespace.collectBlobs();
+    }
+
     /** Returns why the store cannot serve all requests now, or null if it can. Does not block. */
     public String reasonNotReady() {
         if (hasFiles()) {

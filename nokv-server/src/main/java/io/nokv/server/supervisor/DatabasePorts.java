@@ -40,8 +40,7 @@ final class DatabasePorts implements ConsoleHost {
         this.tls = tls;
         this.clients = listen(database.served(), database.config());
         this.backups = database.config().backup().isOn() && database.hasOperatorPort()
-                ? new BackupSchedule(database.config().backup(), database.served().namespace(),
-                        database.served().ports().clock(), database::runsBackups)
+                ? new BackupSchedule(database.config().backup(), database.served(), database::runsBackups)
                 : null;
     }
 

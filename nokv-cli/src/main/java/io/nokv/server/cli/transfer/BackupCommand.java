@@ -1,7 +1,5 @@
 package io.nokv.server.cli.transfer;
 
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
 import io.nokv.base.system.SystemClock;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -10,8 +8,10 @@ import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupInventory;
 import io.nokv.server.backup.BackupJob;
 import io.nokv.server.backup.BackupLocation;
+import io.nokv.server.backup.HeldBlobCheck;
 import io.nokv.server.backup.Pace;
 import io.nokv.server.backup.RestorePoint;
+import io.nokv.server.backup.Verification;
 import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -21,8 +21,11 @@ import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
+import io.nokv.server.database.DatabaseOptions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,8 +62,8 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--list", description = "Lists the existing backups, their databases and the times that they cover, instead of creating one.")
     private boolean list;
 
-    @Option(names = "--verify", description = "Verifies every byte of the existing backups instead of creating one. Exits with 1 if a "
-            + "backup is damaged or none is complete.")
+    @Option(names = "--verify", description = "Verifies every byte of the existing backups, and that their held blobs exist, instead of creating one. "
+            + "The next backup replaces damaged files. Exits with 1 if a backup is damaged or none is complete.")
     private boolean verify;
 
     @Option(names = "--json", description = "Prints JSON instead of text.")
@@ -108,7 +111,7 @@ public final class BackupCommand implements Callable<Integer> {
                 terminal.err().println("warning: a backup of a stopped server holds no blobs, so the bytes of its "
                         + "files can be deleted once the server runs again; back up the running server with --addr");
             }
-            result.warnings().forEach(warning -> terminal.err().println("warning: " + warning));
+            result.warnings().forEach(this::warn);
         } catch (NamespaceException e) {
             if (where.address() == null || e.reason() != Reason.IO_ERROR && e.reason() != Reason.CLOSED) {
                 throw e;
@@ -154,45 +157,66 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private int list(BackupDirectory backups) {
-        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database");
+        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database", "kind");
         BackupInventory inventory = BackupInventory.read(backups);
+        boolean isMistimed = false;
         for (BackupInventory.Entry entry : inventory.entries()) {
-            RestorePoint.Coverage coverage = RestorePoint.Coverage.of(entry);
-            table.row(entry.name(), entry.version(), entry.files(), entry.bytes(), coverage.from().toString(),
-                    coverage.to().toString(), entry.origin().databaseId());
+            RestorePoint.Coverage coverage = RestorePoint.Coverage.of(entry, inventory, System.currentTimeMillis());
+            isMistimed |= coverage == null;
+            table.row(entry.name(), entry.version(), entry.files(), entry.bytes(),
+                    coverage == null ? null : coverage.from().toString(),
+                    coverage == null ? null : coverage.to().toString(), entry.origin().databaseId(),
+                    kind(entry.origin()));
         }
-        inventory.unreadable().keySet().forEach(name -> table.row(name, null, null, null, null, null, null));
+        if (isMistimed) {
+            warn(RestorePoint.MISTIMED);
+        }
+        inventory.unreadable().keySet().forEach(name -> table.row(name, null, null, null, null, null, null, null));
         table.print(terminal.out(), json);
         inventory.unreadable()
                 .forEach((name, error) -> terminal.err().println("cannot read backup " + name + ": " + error));
         return inventory.unreadable().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    /** Returns null for a backup of a release that did not record it. */
+    private static String kind(Backup.Origin origin) {
+        if (!origin.tiers().isEmpty()) {
+            return String.join(",", origin.tiers());
+        }
+        return origin.isScheduled() ? "scheduled" : origin.takenAtMillis() == 0 ? null : "manual";
+    }
+
+    private void warn(String warning) {
+        terminal.err().println("warning: " + warning);
+    }
+
     private int verify(BackupDirectory backups) {
         if (backups.names().isEmpty()) {
             throw new CommandFailure(ExitCode.FAILED, directory + " contains no complete backup");
         }
+        Verification verification = Verification.run(backups, new Pace(rate)::took);
+        verification.warnings().forEach(this::warn);
+        Map<String, List<String>> damages = new HashMap<>();
+        verification.backups().forEach(backup -> damages.put(backup.name(), backup.damages()));
+        BackupInventory inventory = BackupInventory.read(backups);
+        for (BackupInventory.Entry newest : inventory.newestOfEachDatabase(
+                entry -> !entry.origin().hold().isEmpty() && List.of().equals(damages.get(entry.name())))) {
+            HeldBlobCheck blobs = new HeldBlobCheck(s3.settings());
+            blobs.run(backups, inventory, backups.read(newest.name()), DatabaseOptions.of(where.config()));
+            blobs.warnings().forEach(this::warn);
+            damages.put(newest.name(), blobs.damages());
+        }
         Table table = new Table("name", "version", "files", "bytes", "damage");
-        boolean damaged = false;
-        for (String name : backups.names()) {
-            Backup backup;
-            try {
-                backup = backups.read(name);
-            } catch (NokvException e) {
-                if (e.code() != FailureCode.CORRUPTION) {
-                    throw e;
-                }
-                // The other backups may be whole.
-                damaged = true;
-                table.row(name, null, null, null, e.getMessage());
-                continue;
+        for (Verification.Result backup : verification.backups()) {
+            List<String> found = damages.get(backup.name());
+            String damage = found.isEmpty() ? "none" : String.join("; ", found);
+            if (backup.size() == null) {
+                table.row(backup.name(), null, null, null, damage);
+            } else {
+                table.row(backup.name(), backup.size().version(), backup.size().files(), backup.size().bytes(), damage);
             }
-            List<String> damages = backups.verify(backup);
-            damaged |= !damages.isEmpty();
-            table.row(name, backup.version(), backup.parts().size(), backup.bytes(),
-                    damages.isEmpty() ? "none" : String.join("; ", damages));
         }
         table.print(terminal.out(), json);
-        return damaged ? ExitCode.FAILED : ExitCode.OK;
+        return damages.values().stream().allMatch(List::isEmpty) ? ExitCode.OK : ExitCode.FAILED;
     }
 }

@@ -50,7 +50,7 @@ public final class RestoreCommand implements Callable<Integer> {
             + "are of one database.")
     private String name;
 
-    @Option(names = "--as-of", paramLabel = "TIME", description = "Restores the state at this time, such as 2026-01-31T08:30Z, from the history in the "
+    @Option(names = "--as-of", paramLabel = "TIME", description = "Restores the state at this time, such as 2026-01-31T08:30Z, or version, from the history in the "
             + "backups. nokv backup --list shows the times that they cover.")
     private String asOf;
 
@@ -83,13 +83,19 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         s3.requireBucketIfGiven(directory);
-        Instant time = asOf == null ? null : parseTime();
+        Long version = asOf != null && asOf.matches("[1-8]?[0-9]{18}") ? Long.valueOf(asOf) : null;
+        Instant time = asOf == null || version != null ? null : parseTime();
         try (S3Arguments _ = s3;
                 BackupDirectory backups = new BackupLocation(directory).open(() -> s3.connection(terminal))) {
-            RestorePoint point = time == null ? RestorePoint.of(backups, name) : RestorePoint.asOf(backups, name, time);
+            RestorePoint point = version != null
+                    ? RestorePoint.atVersion(backups, name, version)
+                    : time != null
+                            ? RestorePoint.asOf(backups, name, time, System.currentTimeMillis())
+                            : RestorePoint.of(backups, name);
             point.warnings().forEach(this::warn);
             Backup backup = point.backup();
-            String moment = backup.created() + (time == null ? "" : ", as of " + time);
+            String moment = backup.created()
+                    + (asOf == null ? "" : ", as of " + (time == null ? "version " + version : time));
             if (asNode && (mount != null || path != null)) {
                 throw new CommandFailure(ExitCode.USAGE, "--as-node restores all mounts; omit --mount and --path");
             }
@@ -136,7 +142,7 @@ public final class RestoreCommand implements Callable<Integer> {
             return OffsetDateTime.parse(asOf.replace(' ', 'T')).toInstant();
         } catch (DateTimeParseException e) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "--as-of must be a time with a zone, such as 2026-01-31T08:30Z, not " + asOf);
+                    "--as-of must be a time with a zone, such as 2026-01-31T08:30Z, or a version, not " + asOf);
         }
     }
 

@@ -130,11 +130,11 @@ public final class BackupHolds {
             List<HoldRecord> others = live(txn);
             HoldRecord existing = before.holds.get(id);
             if (existing != null && others.contains(existing)) {
-                return existing.hold();
+                return existing.hold().isFinished() ? extend(txn, existing, ttlMillis) : existing.hold();
             }
             if (others.size() >= MAX_HOLDS) {
                 throw new NamespaceException(Reason.TOO_LARGE, "the database already has " + MAX_HOLDS
-                        + " holds; prune old backups with --keep, shorten --hold-for, or run nokv hold drop");
+                        + " holds; run nokv hold drop, and then use --keep or a shorter --hold-for");
             }
             before.holds.values().stream().map(HoldRecord::hold).filter(hold -> !isLive(txn, hold))
                     .forEach(hold -> txn.delete(ContentKeys.hold(hold.id())));
@@ -144,6 +144,13 @@ public final class BackupHolds {
                     + OPENING_MILLIS) << TxnRunner.LOGICAL_BITS;
             return put(txn, new BackupHold(id, destination, "", from, to, now, now + ttlMillis), txn.version());
         }).value();
+    }
+
+    private BackupHold extend(Txn txn, HoldRecord record, long ttlMillis) {
+        BackupHold hold = record.hold();
+        long expiresAtMillis = Math.max(hold.expiresAtMillis(), expiry.startMillis(txn) + ttlMillis);
+        return put(txn, new BackupHold(hold.id(), hold.destination(), hold.backup(), hold.fromVersion(),
+                hold.toVersion(), hold.createdAtMillis(), expiresAtMillis), record.begunVersion());
     }
 
     /** Records the pinned versions of each mount that has blobs. Returns the version from which all blobs are still kept. */

@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.SystemClock;
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
@@ -21,7 +25,10 @@ import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -106,6 +113,36 @@ final class BackupBlobsTest {
             assertEquals(List.of(second.hold()), database.namespace().contents().holds());
             assertEquals(Set.of(old), released(database));
         }
+    }
+
+    @Test
+    void theVerificationChecksTheBlobsOfEveryHeldBackupAndNoOthers() throws IOException {
+        Path blobs = Files.createDirectory(directory.resolve("blobs"));
+        List<Path> files = new ArrayList<>();
+        try (Database database = open("data")) {
+            Namespace namespace = database.namespace();
+            namespace.contents().setStorage(MOUNT, MountStorage.NONE.withBlobStore(blobs.toUri().toString()));
+            try (MountContents contents = MountContents.open(namespace, MOUNT, ContentOptions.DEFAULT)) {
+                contents.claimStore(false);
+            }
+            long file = create(namespace, "f");
+            for (int i = 0; i < 3; i++) {
+                files.add(blobs.resolve(BlobStore.name(rewrite(namespace, file))));
+                Files.createDirectories(files.getLast().getParent());
+                Files.write(files.getLast(), new byte[1]);
+                assertEquals(Set.of(), released(database));
+                backUp(database, 2, _ -> {});
+            }
+        }
+        String[] verify = {"backup", directory.resolve("backups").toString(), "--verify"};
+        // Only the pruned backup needed the first blob, and only the older of the two others needs the second.
+        Files.delete(files.get(0));
+        assertEquals("", CapturedRun.of(verify).expect(0).err());
+        Files.delete(files.get(1));
+        String report = CapturedRun.of(verify).expect(1).out();
+        assertTrue(report.contains("lacks 1 of the held blobs, such as " + files.get(1).getFileName()), report);
+        Files.move(blobs, directory.resolve("away"));
+        assertTrue(CapturedRun.of(verify).expect(0).err().contains("cannot check the blobs of mount default"));
     }
 
     @Test

@@ -9,7 +9,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
+import io.nokv.base.system.ThreadScheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.FileName;
@@ -27,6 +30,7 @@ import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.SafePoints;
 import io.nokv.kv.layout.VersionedKey;
@@ -34,9 +38,12 @@ import io.nokv.lsm.Durability;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
+import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -305,6 +312,37 @@ final class RestoreAsOfTest {
         restore("second", early.time(), "--backup", name).expect(0);
         try (Database second = openChecked("second")) {
             assertEquals(2, Restores.last(second.store().latest()).count());
+        }
+    }
+
+    @Test
+    void oneStartWithTheClockAYearAheadIsReportedAndVersionsStillWork() {
+        ManualClock clock = new ManualClock();
+        clock.stepWallMillis(System.currentTimeMillis() + 365 * 86_400_000L - clock.wallMillis());
+        Path data = directory.resolve("data");
+        open("data", 3_600_000).close();
+        assertFalse(CapturedRun.of("doctor", "--data", data.toString()).out().contains("ahead of the clock"));
+        try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
+            Database.open("data", new Ports(clock, new SystemEntropy(), scheduler, new RealVfs(data)),
+                    DatabaseOptions.defaults()).close();
+        }
+        assertTrue(CapturedRun.of("doctor", "--data", data.toString()).out().contains("ahead of the clock"));
+        try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+            LocalNamespace namespace = server.database().namespace();
+            make(namespace, ROOT, "f", NewInode.file(0644));
+            Moment noted = new Moment(Instant.now(), WholeNamespace.at(namespace, 0));
+            long version = namespace.readVersion();
+            make(namespace, ROOT, "later", NewInode.file(0644));
+            CapturedRun.of("backup", backups(), "--addr", server.grpcAddress()).expect(0);
+            assertTrue(restore("restored", noted.time()).expect(1).err().contains("ahead of the clock"));
+            assertTrue(CapturedRun.of("backup", backups(), "--list").expect(0).err().contains("ahead of the clock"));
+            assertTrue(CapturedRun.of("doctor", "--data", data.toString(), "--http", server.httpAddress()).out()
+                    .contains("ahead of the clock"));
+            CapturedRun.of("restore", backups(), "--as-of", Long.toString(version), "--data",
+                    directory.resolve("restored").toString()).expect(0);
+            try (Database restored = openChecked("restored")) {
+                assertEquals(noted.state(), WholeNamespace.at(restored.namespace(), 0));
+            }
         }
     }
 
