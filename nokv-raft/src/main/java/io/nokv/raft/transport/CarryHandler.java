@@ -42,7 +42,7 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
             this.call = call;
             timeout = loop.schedule(() -> refuse(Refusal.NO_HELLO, "no hello message was received"
                     + " before the Raft handshake timed out"),
-                    net.options().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                    Link.MAX_TIMEOUT_FACTOR * net.options().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
             net.calls().add(this);
             call.request(1);
         }

@@ -49,8 +49,6 @@ public final class GrpcNet implements Net, AutoCloseable {
     /** A connection that resets more streams than this per {@link #RESET_WINDOW_SECONDS} is closed (CVE-2023-44487). */
     private static final int MAX_RESETS = 2_000;
     private static final int RESET_WINDOW_SECONDS = 10;
-    /** Commands connect to this port too, and the first TLS handshake of a new JVM on a busy machine exceeds the connect timeout. */
-    private static final int HANDSHAKE_TIMEOUT_FACTOR = 5;
     private static final long END_SECONDS = 5;
 
     /** For answers that are on their way when this closes. */
@@ -123,7 +121,7 @@ public final class GrpcNet implements Net, AutoCloseable {
                 .workerEventLoopGroup(loops).channelType(NioServerSocketChannel.class).directExecutor()
                 .maxInboundMessageSize(maxFrameBytes()).maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
-                .handshakeTimeout(HANDSHAKE_TIMEOUT_FACTOR * options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                .handshakeTimeout(Link.MAX_TIMEOUT_FACTOR * options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveTime(options.keepAlive().toNanos() / 2, TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(options.keepAlive().toNanos(), TimeUnit.NANOSECONDS)

@@ -17,7 +17,7 @@ import java.time.Duration;
  * @param urgent what may wait in the lane to one store
  * @param normal what may wait in the lane to one store
  * @param bulk what may wait in the lane to one store
- * @param connectTimeout an attempt to connect that takes longer has failed
+ * @param connectTimeout the time for the first attempt to connect. It doubles after each attempt that exceeds it, up to 8 times this value
  * @param minBackoff least time from a failure to the next attempt; doubled with each further one, and taken times a random
  *     factor between one half and one
  * @param maxBackoff most time from a failure to the next attempt

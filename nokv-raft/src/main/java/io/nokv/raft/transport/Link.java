@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.nokv.base.port.Net;
@@ -21,14 +22,20 @@ import java.util.concurrent.TimeUnit;
  * event loop of its lane; what gRPC says elsewhere is brought there.
  */
 final class Link extends ClientCall.Listener<Welcome> {
+    /** The longest time for an attempt, as a multiple of {@link GrpcNetOptions#connectTimeout}. The accepting store always waits that long. */
+    static final int MAX_TIMEOUT_FACTOR = 8;
+
     private final Outlet outlet;
     private final EventLoop loop;
+    private final long timeoutNanos;
     private ManagedChannel channel;
     private ClientCall<Frame, Welcome> call;
     private ScheduledFuture<?> timeout;
     private boolean over;
 
-    Link(Outlet outlet) {
+    /** @param timeoutFactor the time for DNS, TCP, TLS and the handshake, as a multiple of the connect timeout */
+    Link(Outlet outlet, int timeoutFactor) {
+        this.timeoutNanos = timeoutFactor * outlet.net().options().connectTimeout().toNanos();
         this.outlet = outlet;
         this.loop = outlet.loop();
     }
@@ -45,6 +52,8 @@ final class Link extends ClientCall.Listener<Welcome> {
             channel = NettyChannelBuilder.forTarget("dns:///" + address, net.credentials().connecting())
                     .eventLoopGroup(loop)
                     .channelType(NioSocketChannel.class).directExecutor().disableRetry()
+                    // The kernel answers TCP even for a starved process, so a host that stays silent is unreachable.
+                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) options.connectTimeout().toMillis())
                     .maxInboundMessageSize(64 << 10)
                     .keepAliveTime(options.keepAlive().toNanos(), TimeUnit.NANOSECONDS)
                     .keepAliveTimeout(options.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS).build();
@@ -55,7 +64,7 @@ final class Link extends ClientCall.Listener<Welcome> {
             call.request(2); // the second would be one too many
             call.sendMessage(Frame.of(Hello.newBuilder().setProtocol(Carry.PROTOCOL).setClusterId(net.clusterId())
                     .setFromStore(net.store()).setToStore(outlet.store()).setLane(Carry.wire(outlet.lane())).build()));
-            timeout = loop.schedule(this::late, options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+            timeout = loop.schedule(this::late, timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (IllegalArgumentException e) {
             fail("'" + address + "' is not a valid address: " + e.getMessage());
         }
@@ -88,7 +97,8 @@ final class Link extends ClientCall.Listener<Welcome> {
     }
 
     private void late() {
-        fail("no answer within " + outlet.net().options().connectTimeout().toMillis() + " ms");
+        outlet.timedOut(this);
+        fail("no answer within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
     }
 
     void fail(String why) {

@@ -51,6 +51,7 @@ final class Outlet {
     // Of the event loop.
     private Link link;
     private int failuresInRow;
+    private int timeoutFactor = 1;
     private long lastUseNanos;
 
     Outlet(GrpcNet net, long store, Net.Lane lane, EventLoop loop, LaneCounts counts) {
@@ -216,7 +217,7 @@ final class Outlet {
 
     private void connect() {
         state = LinkState.CONNECTING;
-        link = new Link(this);
+        link = new Link(this, timeoutFactor);
         link.open();
     }
 
@@ -225,10 +226,18 @@ final class Outlet {
         if (from == link && state == LinkState.CONNECTING) {
             state = LinkState.UP;
             failuresInRow = 0;
+            timeoutFactor = 1;
             lastFailure = null;
             lastUseNanos = clock.monotonicNanos();
             counts.connects.increment();
             flush();
+        }
+    }
+
+    /** Gives the next attempt more time. Stores that are short of CPU would otherwise abandon every handshake, and never elect a leader. */
+    void timedOut(Link from) {
+        if (from == link) {
+            timeoutFactor = Math.min(2 * timeoutFactor, Link.MAX_TIMEOUT_FACTOR);
         }
     }
 
