@@ -29,13 +29,13 @@ class LosingWire:
 
 
 class LostRegionWire:
-    """Rejects every call as a server does that needs a region without a majority."""
+    """Rejects two calls as a server does that needs a region without a majority. Later calls find no entry."""
 
     calls = 0
 
     def call(self, server, method, request, metadata, timeout):
         self.calls += 1
-        trailers = (("nokv-reason", "OVERLOADED"), ("nokv-region-unavailable", "true"))
+        trailers = (("nokv-reason", "OVERLOADED"), ("nokv-region-unavailable", "true")) if self.calls <= 2 else (("nokv-reason", "NOT_FOUND"),)
         error = SimpleNamespace(code=lambda: grpc.StatusCode.UNAVAILABLE, details=lambda: "any text", trailing_metadata=lambda: trailers)
         # A relay process pickles its failures.
         raise pickle.loads(pickle.dumps(_wire._failure(error)))
@@ -72,11 +72,11 @@ class ClientTest(Case):
         for method in fsmeta_pb2.DESCRIPTOR.services_by_name["FSMetadata"].methods:
             self.assertTrue(hasattr(fsmeta_pb2_grpc.FSMetadataServicer, method.name), method.name)
 
-    def test_a_call_to_a_lost_region_is_not_retried(self):
+    def test_a_call_to_a_lost_region_is_retried(self):
         client = nokv.Client(SERVERS, **OPTIONS)
         wire = client._connection._wires[os.getpid()] = LostRegionWire()
-        self.assertReason("OVERLOADED", client.stat, self.top)
-        self.assertEqual(1, wire.calls)
+        self.assertReason("NOT_FOUND", client.stat, self.top)
+        self.assertEqual(3, wire.calls)
 
     def test_the_stubs_match_the_proto_file(self):
         with open(os.environ["NOKV_DESCRIPTOR"], "rb") as file:

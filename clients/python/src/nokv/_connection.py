@@ -211,13 +211,13 @@ class Connection:
                 transient = is_transient(failure)
                 lost = transient and not failure.was_never_sent and failure.reason in (None, "UNKNOWN_OUTCOME")
                 may_have_happened |= lost and repeat is not Repeat.ALWAYS
-                if transient and failure.reason != "CONFLICT":
+                if transient and failure.reason != "CONFLICT" and not failure.region_unavailable:
                     self.leave(server)
                 if failure.code == "DEADLINE_EXCEEDED":
                     patience *= 2
                 attempt += 1
                 pause = backoff(attempt // len(self.servers))
-                if (not transient or failure.region_unavailable or (lost and repeat is Repeat.NEVER)
+                if (not transient or (lost and repeat is Repeat.NEVER)
                         or time.monotonic() + pause >= deadline
                         or (may_have_happened and time.monotonic() + pause >= window_start + window)):
                     last = as_error(failure, server)
@@ -249,7 +249,7 @@ class Connection:
                 if repeat is Repeat.NEVER and (started or not (failure.was_never_sent or failure.reason == "OVERLOADED")):
                     raise UnknownOutcome("UNKNOWN_OUTCOME",
                                          f"{method} may or may not have happened: {as_error(failure, server)}") from None
-                if started or failure.region_unavailable or time.monotonic() >= deadline:
+                if started or time.monotonic() >= deadline:
                     raise as_error(failure, server) from None
             finally:
                 stream.cancel()

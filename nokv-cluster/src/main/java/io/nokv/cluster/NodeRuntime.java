@@ -365,6 +365,11 @@ public final class NodeRuntime implements AutoCloseable {
         }
 
         @Override
+        public long silentNanos(long node) {
+            return control.node().silentNanos(node);
+        }
+
+        @Override
         public @Nullable String pendingUpgrade() {
             return format.pendingUpgrade();
         }

@@ -115,8 +115,9 @@ public final class MemberRequests {
         for (RegionView region : view.regions()) {
             // A replica is removed through its region's log, so no order of removals helps here.
             if (region.descriptor().peerOn(id) != null && !region.descriptor().hasMajority(isHeard::test)) {
-                return "cannot remove node " + id + ": " + RegionUnavailable.describe(String.valueOf(region.id()),
-                        Replicas.voters(region.descriptor()).stream().filter(isHeard.negate()).toList());
+                return "cannot remove node " + id + ": "
+                        + RegionUnavailable.describeWithAdvice(String.valueOf(region.id()),
+                                Replicas.voters(region.descriptor()).stream().filter(isHeard.negate()).toList());
             }
         }
         for (RegionView region : view.regions()) {

@@ -28,6 +28,8 @@ import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.TopologyOutcome;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane of one node. It is built from ports only, so the simulator runs it unchanged. Thread-safe. */
@@ -77,7 +79,8 @@ public final class ControlNode implements AutoCloseable {
     private volatile boolean closed;
     private volatile long answeredBy;
     private volatile long tenure;
-    private volatile List<Long> silentStores = List.of();
+    /** The stores that the coordinator misses, each with the time at which this node learned that. */
+    private volatile Map<Long, Long> silentSinceNanos = Map.of();
     /** Belongs to the heartbeat task. */
     private int periodsSinceRemoval;
 
@@ -185,7 +188,13 @@ public final class ControlNode implements AutoCloseable {
 
     /** Returns whether the coordinator misses the heartbeats of a store. */
     public boolean isSilent(long store) {
-        return silentStores.contains(store);
+        return silentSinceNanos.containsKey(store);
+    }
+
+    /** Returns how long this node has known that a store is {@linkplain #isSilent silent}, or 0 if it is not. */
+    public long silentNanos(long store) {
+        Long since = silentSinceNanos.get(store);
+        return since == null ? 0 : ports.clock().monotonicNanos() - since;
     }
 
     /** Like {@link #isSilent}, but false while this node's own list is outdated. */
@@ -288,7 +297,9 @@ public final class ControlNode implements AutoCloseable {
         answeredAtNanos = ports.clock().monotonicNanos();
         answeredBy = isLocal || root == null ? parts.store.storeId() : root.leader();
         scheduling = reply.scheduling();
-        silentStores = reply.silentStores();
+        Map<Long, Long> silent = new TreeMap<>();
+        reply.silentStores().forEach(store -> silent.put(store, silentSinceNanos.getOrDefault(store, answeredAtNanos)));
+        silentSinceNanos = silent;
         parts.agent.acknowledged(reply);
         parts.executor.acknowledged(beat.results());
         follower.apply(reply.update()).forEach(routes::learn);

@@ -8,9 +8,11 @@ import io.nokv.control.rpc.Patience;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Detects the regions that have lost their majority, from the cached routes and the coordinator's list of unreachable nodes. The result is a hint:
@@ -26,13 +28,18 @@ public final class RegionOutages {
     private record Name(Promise<String> start, long sinceNanos) {}
 
     private final LongPredicate isUnreachable;
+    private final LongUnaryOperator silentNanos;
     private final Ports ports;
     /** By region id. Guarded by the monitor. */
     private final Map<Long, Name> names = new HashMap<>();
     private volatile Function<byte[], String> namer = _ -> "";
 
-    /** @param isUnreachable tests a node id without waiting */
-    public RegionOutages(LongPredicate isUnreachable, Ports ports) {
+    /**
+     * @param isUnreachable tests a node id without waiting
+     * @param silentNanos returns how long an unreachable node has been so
+     */
+    public RegionOutages(LongPredicate isUnreachable, LongUnaryOperator silentNanos, Ports ports) {
+        this.silentNanos = silentNanos;
         this.isUnreachable = isUnreachable;
         this.ports = ports;
     }
@@ -74,9 +81,10 @@ public final class RegionOutages {
                 // Nodes that were only slow have returned during the wait.
                 return;
             }
-            throw RegionUnavailable.of(region.id() + (name.isEmpty() ? "" : " (from " + name + ")"),
-                    region.peers().stream().filter(peer -> peer.role() != Peer.Role.LEARNER).map(Peer::storeId)
-                            .filter(isUnreachable::test).sorted().toList());
+            List<Long> missing = region.peers().stream().filter(peer -> peer.role() != Peer.Role.LEARNER)
+                    .map(Peer::storeId).filter(isUnreachable::test).sorted().toList();
+            throw RegionUnavailable.of(region.id() + (name.isEmpty() ? "" : " (from " + name + ")"), missing,
+                    missing.stream().mapToLong(silentNanos::applyAsLong).min().orElse(0));
         }
     }
 

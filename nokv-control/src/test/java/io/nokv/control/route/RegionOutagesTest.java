@@ -1,7 +1,9 @@
 package io.nokv.control.route;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.RegionUnavailable;
 import io.nokv.base.port.Clock;
@@ -13,6 +15,7 @@ import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +40,8 @@ class RegionOutagesTest {
 
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
 
+    private Map<Long, Long> silentSeconds = Map.of(2L, 3L, 3L, 3L, 4L, 3L);
+
     @AfterEach
     void stop() {
         scheduler.close();
@@ -46,13 +51,28 @@ class RegionOutagesTest {
     private void checkWithNodesBackAt(long second) {
         FastClock clockOfCall = new FastClock();
         Ports ports = new Ports(new FastClock(), null, scheduler, null);
-        new RegionOutages(_ -> clockOfCall.seconds < second, ports).check(REGION,
-                new Patience(ports.withClock(clockOfCall), () -> false, Patience.CLIENT_NANOS));
+        new RegionOutages(_ -> clockOfCall.seconds < second,
+                node -> silentSeconds.getOrDefault(node, 0L) * 1_000_000_000L, ports).check(REGION,
+                        new Patience(ports.withClock(clockOfCall), () -> false, Patience.CLIENT_NANOS));
     }
 
     @Test
     void aCallFailsIfTheNodesStayUnreachable() {
         assertThrows(RegionUnavailable.class, () -> checkWithNodesBackAt(Long.MAX_VALUE));
+    }
+
+    private boolean advisesRecovery() {
+        return String.valueOf(assertThrows(RegionUnavailable.class, () -> checkWithNodesBackAt(Long.MAX_VALUE))
+                .getMessage()).contains("cluster recover");
+    }
+
+    @Test
+    void theErrorSuggestsARecoveryOnlyIfEveryMissingNodeHasBeenSilentForMinutes() {
+        assertFalse(advisesRecovery());
+        silentSeconds = Map.of(2L, 3_600L, 3L, 3_600L, 4L, 299L);
+        assertFalse(advisesRecovery());
+        silentSeconds = Map.of(2L, 3_600L, 3L, 3_600L, 4L, 300L);
+        assertTrue(advisesRecovery());
     }
 
     @Test

@@ -80,6 +80,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             return false;
         }
 
+        /** Returns how long a node has been {@linkplain #isUnreachable unreachable}. Does not wait. */
+        default long silentNanos(long node) {
+            return 0;
+        }
+
         /** Returns why rows and messages of this release's format may not be used yet, or null if they may. May wait. */
         default @Nullable String pendingUpgrade() {
             return null;
@@ -134,7 +139,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.host = host;
         this.routes = new RouteCache(rpc, ports.clock(), host::id, host::members);
         routes.add(this::ownRoutes);
-        Router router = new Router(rpc, routes, new RegionOutages(host::isUnreachable, ports), host::id);
+        Router router = new Router(rpc, routes, new RegionOutages(host::isUnreachable, host::silentNanos, ports),
+                host::id);
         this.regions = new Regions(router, ports, () -> closed || host.isIsolated(), this::led);
         this.timestamps = new TimestampClient(router, ports, () -> service);
         this.replicas = new Replicas(engine, () -> store, timestamps::lifetimeMillis, ports.scheduler());

@@ -130,7 +130,7 @@ public final class ClusterCommand implements Runnable {
                             .setScheduling(SetSchedulingRequest.newBuilder().setReplicas(replicas).build()));
                 }
                 boolean serves = ClusterStatus.print(terminal.out(), all, all.keySet(),
-                        ClusterStatus.regions(addresses, nodes), false);
+                        ClusterStatus.regions(addresses, nodes), List.of(), false);
                 for (int number : all.keySet()) {
                     String reason = cluster.reasonForEnd(number);
                     if (!reason.isEmpty()) {

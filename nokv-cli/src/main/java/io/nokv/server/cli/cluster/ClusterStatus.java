@@ -80,7 +80,7 @@ final class ClusterStatus extends MemberCommands.OnMembers {
                 }
                 LockSupport.parkNanos(POLL_NANOS);
             }
-            print(terminal.out(), all, voters, regions, json);
+            print(terminal.out(), all, voters, regions, members.getMembersList(), json);
             if (!json) {
                 MemberCommands.printNotes(members, terminal);
             }
@@ -111,7 +111,7 @@ final class ClusterStatus extends MemberCommands.OnMembers {
      * @param voters those of which a majority must run
      */
     static <I extends Number> boolean print(PrintStream out, Map<I, Node> nodes, Set<I> voters,
-            ListRegionsResponse regions, boolean json) {
+            ListRegionsResponse regions, List<Member> members, boolean json) {
         Table table = new Table("node", "state", "term", "applied", "jdbc", "grpc", "http", "reads", "zone", "regions",
                 "leaders", "used_bytes", "free_bytes");
         nodes.forEach((id, node) -> {
@@ -131,7 +131,8 @@ final class ClusterStatus extends MemberCommands.OnMembers {
         ClusterSummary summary = ClusterSummary.of(nodes, voters, regions);
         if (!json) {
             out.println(summary);
-            ClusterSummary.findings(nodes, regions).forEach(line -> out.println(ControlCharacters.escape(line)));
+            ClusterSummary.findings(nodes, regions, members)
+                    .forEach(line -> out.println(ControlCharacters.escape(line)));
         }
         return summary.serves();
     }

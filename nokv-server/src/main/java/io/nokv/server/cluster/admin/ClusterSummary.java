@@ -1,5 +1,6 @@
 package io.nokv.server.cluster.admin;
 
+import io.nokv.base.error.RegionUnavailable;
 import io.nokv.cluster.health.NodeHealth;
 import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.Membership;
@@ -91,12 +92,16 @@ public record ClusterSummary(boolean serves, long answering, long needed, long u
                 .orElse(StoreUsage.getDefaultInstance());
     }
 
-    /** Returns sentences about the regions, and about nodes that take part and still need attention. */
-    public static <I> List<String> findings(Map<I, Node> nodes, ListRegionsResponse regions) {
+    /**
+     * Returns sentences about the regions, and about nodes that take part and still need attention.
+     *
+     * @param members shows how long the nodes that do not answer have been silent; empty if that is unknown
+     */
+    public static <I> List<String> findings(Map<I, Node> nodes, ListRegionsResponse regions, List<Member> members) {
         List<String> lines = new ArrayList<>();
         list(regions, isUnavailable(nodes), _ -> "")
                 .ifPresent(list -> lines.add("Unavailable regions: " + list + "."));
-        adviceOnLostMajority(nodes, regions).ifPresent(lines::add);
+        adviceOnLostMajority(nodes, regions, members).ifPresent(lines::add);
         list(regions, region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNDER_REPLICATED, _ -> "")
                 .ifPresent(list -> lines.add("Under-replicated regions: " + list + "."));
         list(regions, region -> regions.getRegionsCount() > 1 && load(region) > 0, ClusterSummary::describeLoad)
@@ -118,7 +123,8 @@ public record ClusterSummary(boolean serves, long answering, long needed, long u
     }
 
     /** Returns the next step if a majority of some region's voters does not answer. */
-    private static Optional<String> adviceOnLostMajority(Map<?, Node> nodes, ListRegionsResponse regions) {
+    private static Optional<String> adviceOnLostMajority(Map<?, Node> nodes, ListRegionsResponse regions,
+            List<Member> members) {
         Set<Long> answering = nodes.values().stream().filter(node -> node != null && mayVote(node)).map(Node::getId)
                 .collect(Collectors.toSet());
         Set<Long> missing = new TreeSet<>();
@@ -132,11 +138,16 @@ public record ClusterSummary(boolean serves, long answering, long needed, long u
                 lost++;
             }
         }
+        boolean mayBePaused = members.stream().anyMatch(member -> missing.contains(member.getId())
+                && member.hasSilentMillis()
+                && member.getSilentMillis() < RegionUnavailable.RECOVERY_ADVICE_NANOS / 1_000_000L);
         return lost == 0
                 ? Optional.empty()
                 : Optional.of((lost == 1 ? "1 region has lost its" : lost + " regions have lost their")
                         + " majority. Start the nodes " + missing
-                        + ", or run nokv cluster recover if their data is lost. "
+                        + (mayBePaused
+                                ? " if they are down. "
+                                : ", or run nokv cluster recover if their data is lost. ")
                         + "Removing them does not help.");
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.cluster.health.NodeHealth;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
+import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RegionHealth;
@@ -72,7 +73,14 @@ class ClusterSummaryTest {
         assertEquals(List.of("Unavailable regions: 7 (from training:/images).",
                 "1 region has lost its majority. Start the nodes [2, 4], or run nokv cluster recover if their data is lost. "
                         + "Removing them does not help."),
-                ClusterSummary.findings(nodes, regions));
+                ClusterSummary.findings(nodes, regions, List.of(silent(2, 3_600), silent(4, 300))));
+        assertEquals(
+                "1 region has lost its majority. Start the nodes [2, 4] if they are down. Removing them does not help.",
+                ClusterSummary.findings(nodes, regions, List.of(silent(2, 3_600), silent(4, 3))).getLast());
+    }
+
+    private static Member silent(long id, long seconds) {
+        return Member.newBuilder().setId(id).setSilentMillis(seconds * 1_000).build();
     }
 
     @Test

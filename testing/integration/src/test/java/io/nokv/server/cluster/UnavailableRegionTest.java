@@ -98,7 +98,7 @@ class UnavailableRegionTest {
 
             String status = CapturedRun.of("cluster", "status", "--addr", cluster.address(survivor)).expect(3).out();
             assertTrue(status.contains("Unavailable regions: ") && status.contains(" (from " + PREFIX + "/d")
-                    && status.contains("Start the nodes " + stopped + ", or run nokv cluster recover"), status);
+                    && status.contains("Start the nodes " + stopped), status);
             String listed = CapturedRun.of("cluster", "regions", "--addr", cluster.address(survivor)).out();
             assertTrue(listed.contains(paths.get(lost.getId())), listed);
             for (long id : stopped) {
