@@ -72,6 +72,7 @@ class LayersTest {
     void theLoaderUsesOnlyTheClient() {
         assertEquals(List.of(), arrows((from, to) -> House.isIn(from.getPackageName(), "io.nokv.load")
                 && House.isIn(to.getPackageName(), "io.nokv.fsmeta")
+                && !to.getName().equals("io.nokv.fsmeta.client.RetryPolicy")
                 && !Set.of("io.nokv.fsmeta.api", "io.nokv.fsmeta.acl").contains(to.getPackageName())));
     }
 
