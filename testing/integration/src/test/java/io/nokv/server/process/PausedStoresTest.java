@@ -12,9 +12,13 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.proto.cluster.v1.SplitMountRequest;
+import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.server.config.ConfigFile;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Delays;
 import io.nokv.testing.NodeProcesses;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -29,13 +33,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pauses the processes of a cluster with TLS. Calls with a longer deadline succeed, and the cluster has leaders again without help. */
+/** Pauses and starves the processes of a cluster with TLS. Calls with a longer deadline succeed, and the cluster has leaders again without help. */
 @Tag(Tier.INTEGRATION)
 class PausedStoresTest {
     private static final String MOUNT = "default";
     private static final Duration DEADLINE = Duration.ofMinutes(3);
+    /** A starved process runs for a tenth of the time. */
+    private static final Duration STARVED_STOP = Duration.ofMillis(450);
+    private static final Duration STARVED_RUN = Duration.ofMillis(50);
 
     private interface Fault {
         void inject() throws Exception;
@@ -51,6 +59,30 @@ class PausedStoresTest {
             awaitMount(cluster);
             List<ChildProcess> nodes = cluster.nodes();
             writeDuring(cluster, () -> pauseUntilRejected(nodes.subList(1, 3), nodes.getFirst()));
+            writeDuring(cluster, () -> pause(nodes, 1));
+            writeDuring(cluster, () -> starve(nodes, 3));
+        }
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    @Timeout(1_200)
+    void callsOutlastPausesOfUpToThirtySeconds() throws Exception {
+        try (NodeProcesses cluster = start(5)) {
+            awaitMount(cluster);
+            List<ChildProcess> nodes = cluster.nodes();
+            // Some pairs of nodes then hold the majority of the mount's region, and others that of the root.
+            try (Nodes admin = Nodes.of(ConfigFile.find(cluster.config(0), directory), List.of("127.0.0.1"))) {
+                admin.at(cluster.addresses().getFirst(), DEADLINE.toMillis())
+                        .splitMount(SplitMountRequest.newBuilder().setMount(MOUNT).build());
+            }
+            int first = 0;
+            for (int seconds : List.of(3, 5, 12, 30)) {
+                List<ChildProcess> pair = nodes.subList(first, first++ + 2);
+                writeDuring(cluster, () -> pause(pair, seconds));
+            }
+            writeDuring(cluster, () -> pause(nodes.subList(1, 5), 15));
+            writeDuring(cluster, () -> starve(nodes, 30));
         }
     }
 
@@ -134,6 +166,21 @@ class PausedStoresTest {
         } catch (NamespaceException e) {
             assertEquals(Reason.OVERLOADED, e.reason(), e::toString);
             return e.toString();
+        }
+    }
+
+    private static void pause(List<ChildProcess> nodes, int seconds) throws Exception {
+        signal(nodes, "STOP");
+        Delays.hold(Duration.ofSeconds(seconds));
+        signal(nodes, "CONT");
+    }
+
+    private static void starve(List<ChildProcess> nodes, int seconds) throws Exception {
+        for (long left = Duration.ofSeconds(seconds).dividedBy(STARVED_STOP.plus(STARVED_RUN)); left > 0; left--) {
+            signal(nodes, "STOP");
+            Delays.hold(STARVED_STOP);
+            signal(nodes, "CONT");
+            Delays.hold(STARVED_RUN);
         }
     }
 
