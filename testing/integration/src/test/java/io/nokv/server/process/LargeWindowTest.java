@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Numbers and shards paths on a server with {@code --memory 512M}. {@code WindowSpillTest} is the short form. */
-@Tag(Tier.SLOW)
+/** Numbers and shards paths on a server with {@code --memory 512M}. */
+@Tag(Tier.INTEGRATION)
 class LargeWindowTest {
-    private static final int PATHS = 10_000_000;
+    private static final int PATHS = Tier.size(1_000_000, 10_000_000);
     private static final int STORED_FILES = Integer.getInteger("nokv.rows", 1_000_000);
     private static final int FILES_PER_INSERT = 5_000;
     private static final int SHARDS = 8;
@@ -51,6 +51,7 @@ class LargeWindowTest {
 
     /** {@code -Dnokv.rows=10000000} stores as many files as the other test generates. */
     @Test
+    @Tag(Tier.SLOW)
     void storedFiles() throws Exception {
         onSmallServer(statement -> {
             for (int first = 0; first < STORED_FILES; first += FILES_PER_INSERT) {

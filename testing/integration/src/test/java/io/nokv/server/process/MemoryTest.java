@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,11 +20,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server stays within the memory that its configuration gives it, as the limit of a container counts it. */
-@Tag("slow")
+@Tag(Tier.INTEGRATION)
 @Timeout(1_200)
 class MemoryTest {
     private static final long MEMORY = 512L << 20;
     private static final int CLIENTS = 4;
+    /** The short form imports only a part of /usr. */
+    private static final String SOURCE = List.of("/usr/share", "/usr").get(Tier.size(0, 1));
 
     @TempDir
     Path directory;
@@ -36,7 +39,7 @@ class MemoryTest {
             List<Future<CapturedRun>> runs = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 String path = "/copy-" + i;
-                runs.add(clients.submit(() -> CapturedRun.of("import", "/usr", "--path", path, "--addr",
+                runs.add(clients.submit(() -> CapturedRun.of("import", SOURCE, "--path", path, "--addr",
                         server.address("grpc"))));
             }
             for (Future<CapturedRun> run : runs) {

@@ -26,9 +26,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** While a node or a gateway of release 0.3.0 runs, a cluster stores nothing that it would misread. Afterwards that release is refused. */
-@Tag(Tier.SLOW)
+/** Clusters with nodes of an earlier release. While such a node or gateway runs, the cluster stores nothing that it would misread. */
+@Tag(Tier.INTEGRATION)
 class MixedClusterTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
@@ -65,8 +67,9 @@ class MixedClusterTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theNewFormatWaitsForTheLastNodeAndGateway() throws Exception {
-        OtherVersion old = OtherVersion.in(new Release("0.3.0", "195cd9a5").tree().toString());
+        OtherVersion old = OtherVersion.in(Release.of("0.3.0").tree().toString());
         try (HeldPorts ports = new HeldPorts(1);
                 StormCluster cluster = new StormCluster(directory, old);
                 NamespaceClient first = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().getFirst());
@@ -104,10 +107,17 @@ class MixedClusterTest {
         }
     }
 
+    /** Nodes before 0.3.0 cannot run beside later ones. */
+    static List<Release> releases() {
+        return Release.built().stream().filter(release -> !List.of("0.1.0", "0.2.0").contains(release.version()))
+                .toList();
+    }
+
     /** The split records of this release, and the commits that it logs in the root, reach leaders of the earlier one. */
-    @Test
-    void theEarlierReleaseLeadsRegionsThatThisOneHasSplit() throws Exception {
-        OtherVersion old = OtherVersion.in(new Release("0.3.0", "195cd9a5").tree().toString());
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theEarlierReleaseLeadsRegionsThatThisOneHasSplit(Release release) throws Exception {
+        OtherVersion old = OtherVersion.in(release.tree().toString());
         try (StormCluster cluster = new StormCluster(directory, old)) {
             cluster.upgrade(0);
             cluster.leadAllFrom(0);
@@ -131,7 +141,8 @@ class MixedClusterTest {
                 CapturedRun.of("fsck", "--addr", earlierAddress).expect(0);
                 String backup = directory.resolve("backup").toString();
                 String warnings = CapturedRun.of("backup", backup, "--addr", earlierAddress).expect(0).err();
-                assertTrue(warnings.contains("this backup holds no blobs"), warnings);
+                assertEquals(release.version().equals("0.3.0"), warnings.contains("this backup holds no blobs"),
+                        warnings);
                 CapturedRun.of("backup", backup, "--verify").expect(0);
             }
         }

@@ -14,12 +14,22 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The gRPC client's cases and the namespace model on a cluster whose regions split, merge and change leaders meanwhile. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 abstract class ShuffledMountCases extends ClientCases {
-    private static final int CHANGES = Integer.getInteger("nokv.steps", 3_000);
+    private static final int CHANGES = Integer.getInteger("nokv.steps", Tier.size(250, 3_000));
     private static final int CHANGES_PER_COMPARISON = 250;
+
+    /** Spreading a mount for each inherited case takes too long for the short form, which runs only the model. */
+    @RegisterExtension
+    static final BeforeEachCallback SHORT_FORM = test -> {
+        if (test.getRequiredTestMethod().getDeclaringClass() == ClientCases.class) {
+            Tier.requireAll();
+        }
+    };
 
     private static ShuffledCluster cluster;
     private static List<NamespaceClient> nodes = List.of();

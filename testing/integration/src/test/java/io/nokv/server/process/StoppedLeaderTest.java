@@ -13,7 +13,9 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
+import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -37,16 +39,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The node that leads stands still for a minute, in which another one leads, and goes on as if nothing had happened: with calls that had arrived
+ * The node that leads stands still for some seconds, or a minute with {@code --all}, in which another one leads, and goes on as if nothing had happened: with calls that had arrived
  * before, and with clients that never left. What it answers is right, or a refusal.
  */
-@Tag("slow")
+@Tag(Tier.INTEGRATION)
 @Timeout(600)
 class StoppedLeaderTest {
-    private static final long STOPPED_SECONDS = Long.getLong("nokv.stopped.seconds", 60);
+    private static final long STOPPED_SECONDS = Long.getLong("nokv.stopped.seconds", Tier.size(3, 60));
     private static final String MOUNT = "default";
     private static final int CLIENTS = 8;
-    private static final int ANSWERS = 100;
+    private static final int ANSWERS = Tier.size(20, 100);
 
     @TempDir
     private Path directory;
@@ -74,7 +76,7 @@ class StoppedLeaderTest {
             int grpc = cluster.grpcPorts().get(leader);
             String url = "jdbc:nokv://127.0.0.1:" + cluster.jdbcPorts().get(leader) + "/" + MOUNT;
             try (NamespaceClient client = NamespaceClient.connect(NamespaceClientOptions.of("127.0.0.1", grpc)
-                    .withMaxAttempts(1).withDeadline(Duration.ofSeconds(2 * STOPPED_SECONDS)));
+                    .withMaxAttempts(1).withDeadline(Duration.ofSeconds(60 + STOPPED_SECONDS)));
                     Connection connection = DriverManager.getConnection(url);
                     Statement select = connection.createStatement()) {
                 assertNotNull(sizeOverGrpc(client, file));
@@ -93,7 +95,7 @@ class StoppedLeaderTest {
                 clients.submit(() -> read(() -> sizeOverJdbc(select)));
                 long before = newest.get();
                 Delays.hold(Duration.ofSeconds(STOPPED_SECONDS));
-                assertTrue(newest.get() > before, "others go on meanwhile");
+                Await.until("the other nodes to commit meanwhile", () -> newest.get() > before);
                 cluster.stand(leader, false);
                 long woken = System.nanoTime();
                 for (int left = 2 * CLIENTS + 1; left > 0; left--) {

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The scripts of the SQL engine give the same results at a cluster of three processes as at one server. The cluster's mount is in at least 20 regions,
  * which split, merge and change leaders meanwhile.
  */
-@Tag("slow")
+@Tag(Tier.INTEGRATION)
 class EveryScriptTest {
     private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
     private static final Pattern ONLY = Pattern.compile(System.getProperty("nokv.scripts", ""));
@@ -47,6 +48,7 @@ class EveryScriptTest {
     /** In this script a number stands for a directory of each of two mounts. A cluster gives them different numbers, so such queries are left out. */
     private static final String SAME_NUMBERS = "mounts.iq";
     private static final Pattern SHARED_NUMBER = Pattern.compile("\\b(33554432|50331648)\\b");
+    private static final List<String> SHORT_FORM = List.of("changes.iq", "files.iq");
     static final String MOUNT = "m";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -71,6 +73,9 @@ class EveryScriptTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void aClusterAnswersAsOneServer(String script) throws Exception {
+        if (!SHORT_FORM.contains(script)) {
+            Tier.requireAll();
+        }
         if (cluster == null) {
             cluster = startCluster(directory.resolve("cluster-" + script));
             try (NamespaceClient client = cluster.connect(0)) {
