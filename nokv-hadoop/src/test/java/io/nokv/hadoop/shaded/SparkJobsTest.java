@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spark on Java 17, set up as {@code docs/guides/spark.md} says, with its blobs in MinIO. */
-@Tag(Tier.SLOW)
+@Tag(Tier.INTEGRATION)
 class SparkJobsTest {
     private static final int WRITERS = 4;
     private static final int COMMITS = 4;
@@ -105,6 +105,7 @@ class SparkJobsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void concurrentIcebergCommitsLoseNothing() throws IOException {
         String expected = IntStream.range(0, WRITERS * COMMITS).boxed().toList() + " " + WRITERS * COMMITS;
         assertEquals(expected,
@@ -133,6 +134,7 @@ class SparkJobsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aStreamResumesFromItsCheckpoint() throws IOException {
         assertEquals("[0, 1, 2, 3] FileContextBasedCheckpointFileManager", spark
                 .run("""
