@@ -2,7 +2,10 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
@@ -23,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +46,11 @@ final class FileData {
     private final Inodes inodes;
     private final KernelCache cache;
     private final MountSession session;
+    private final LongSupplier clockNanos;
 
     FileData(Namespace asynchronous, String mount, MountContents contents, Inodes inodes, KernelCache cache,
-            MountSession session) {
+            MountSession session, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.mount = mount;
         this.contents = contents;
         this.readable = contents.using(asynchronous);
@@ -222,7 +228,15 @@ final class FileData {
 
     private Attributes send(Node node, WriteBatch batch) throws IOException {
         FileState file = node.file();
+        WriteBatch.FirstAttempt first = batch.firstAttempt;
+        if (first != null && !batch.isLate
+                && clockNanos.getAsLong() - first.nanos() >= RequestId.RETRY_WINDOW.toNanos()) {
+            // The request id no longer prevents a second application, which would overwrite what other clients have written since the first.
+            batch.isLate = true;
+            batch.commit = null;
+        }
         WriteBatch.Commit commit = batch.commit;
+        CallContext context = commit == null ? CallContext.current() : CallContext.current().asRetry();
         if (commit == null) {
             Session current = session.current();
             if (current.restoreId() != batch.restoreId) {
@@ -237,7 +251,16 @@ final class FileData {
                             new Mutation.SetAttr(mount, node.inode(), null, null, null, null, null, null, time)));
             batch.commit = commit;
         }
-        Attributes committed = change(node, commit.steps(), true, commit.id());
+        List<Operation> steps = new ArrayList<>(commit.steps());
+        RequestId id = commit.id();
+        if (first == null) {
+            batch.firstAttempt = new WriteBatch.FirstAttempt(clockNanos.getAsLong(), node.known().version());
+        } else if (batch.isLate) {
+            // The cached version is 0 after a crash of the server. No file has version 1 either.
+            steps.addFirst(new Query.Require(mount,
+                    Condition.version(Math.max(1, first.version())).of(EntryPath.ofInode(node.inode()))));
+        }
+        Attributes committed = context.call(() -> change(node, steps, true, id));
         if (file.owners.isEmpty()) {
             file.session = commit.session().id();
         }

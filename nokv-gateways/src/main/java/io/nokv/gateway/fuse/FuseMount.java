@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.LongSupplier;
 
 /** A directory of a namespace, mounted as a file system. Thread-safe. */
 public final class FuseMount implements AutoCloseable {
@@ -49,8 +50,12 @@ public final class FuseMount implements AutoCloseable {
      *        just renamed
      */
     public static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root,
-            MountContents contents,
-            Path mountPoint, Duration nameCache) throws IOException {
+            MountContents contents, Path mountPoint, Duration nameCache) throws IOException {
+        return mount(durable, stopRetries, mount, root, contents, mountPoint, nameCache, System::nanoTime);
+    }
+
+    static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root, MountContents contents,
+            Path mountPoint, Duration nameCache, LongSupplier clockNanos) throws IOException {
         Namespace namespace = AsynchronousCommits.of(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
@@ -61,7 +66,7 @@ public final class FuseMount implements AutoCloseable {
             KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, session.isReadOnly());
             try {
                 KernelCache cache = new KernelCache(kernel);
-                FileData data = new FileData(namespace, mount, contents, inodes, cache, session);
+                FileData data = new FileData(namespace, mount, contents, inodes, cache, session, clockNanos);
                 OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs);
                 FileLocks locks = new FileLocks(durable, mount, inodes, files, data, kernel, cache);
                 parts.push(CacheWatch.start(namespace, mount, inodes, cache, kernel, syncs, session)::close);

@@ -12,6 +12,9 @@ final class WriteBatch {
     /** A transaction that is sent again unchanged, so that it takes effect once. */
     record Commit(RequestId id, Session session, List<Operation> steps) {}
 
+    /** The time of the first attempt to commit, and the file's version before it. */
+    record FirstAttempt(long nanos, long version) {}
+
     final PendingWrites writes;
     /** The {@link Session#restoreId} of the handles that have written. */
     final long restoreId;
@@ -20,6 +23,10 @@ final class WriteBatch {
     /** Null unless a commit is in flight or its outcome is unknown. The batch accepts no more writes then. */
     @Nullable
     Commit commit;
+    @Nullable
+    FirstAttempt firstAttempt;
+    /** Whether the server may have deleted the result of an earlier attempt. Each later attempt requires that the file has not changed. */
+    boolean isLate;
 
     WriteBatch(PendingWrites writes, long restoreId, boolean isFirst) {
         this.writes = writes;

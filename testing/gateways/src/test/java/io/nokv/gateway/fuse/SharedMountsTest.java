@@ -281,8 +281,10 @@ class SharedMountsTest {
         Path deaf = scratch.resolve("cached-without-events");
         Path watching = scratch.resolve("cached");
         Duration hour = Duration.ofHours(1);
-        try (TestMount _ = TestMount.on(deaf, withoutEvents(client), inode("/dataset"), scratch, hour, hour);
-                TestMount _ = TestMount.on(watching, client, inode("/dataset"), scratch, hour, hour)) {
+        try (TestMount _ = TestMount.on(deaf, withoutEvents(client), inode("/dataset"), scratch, hour, hour,
+                System::nanoTime);
+                TestMount _ = TestMount.on(watching, client, inode("/dataset"), scratch, hour, hour,
+                        System::nanoTime)) {
             assertArrayEquals(new String[]{"listed"}, deaf.toFile().list());
             assertEquals("bytes", Files.readString(watching.resolve("listed")));
             Files.move(first.resolve("dataset/listed"), first.resolve("dataset/moved"));

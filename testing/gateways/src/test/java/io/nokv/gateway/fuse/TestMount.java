@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /** The mount "default" as a file system in this process. */
 record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseable {
@@ -31,11 +32,11 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
 
     static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout)
             throws IOException {
-        return on(mountPoint, client, root, blobDirectory, timeout, Duration.ZERO);
+        return on(mountPoint, client, root, blobDirectory, timeout, Duration.ZERO, System::nanoTime);
     }
 
     static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout,
-            Duration nameCache) throws IOException {
+            Duration nameCache, LongSupplier clockNanos) throws IOException {
         assumeMountable();
         RetryPolicy retries = RetryPolicy.persistent(timeout);
         Namespace server = client instanceof NamespaceClient remote ? remote.withRetries(retries) : client;
@@ -43,7 +44,7 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
         try {
             return new TestMount(FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
-                    Files.createDirectories(mountPoint), nameCache), contents);
+                    Files.createDirectories(mountPoint), nameCache, clockNanos), contents);
         } catch (IOException e) {
             contents.close();
             assumeFalse(e.getMessage().endsWith(": errno 1"), () -> "root may not mount here: " + e.getMessage());
