@@ -3,7 +3,6 @@ package io.nokv.hadoop.shaded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.content.s3.S3Clients;
 import io.nokv.testing.Minio;
@@ -11,10 +10,7 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -52,11 +48,10 @@ class FourClientsTest {
 
     @Test
     void everyClientReadsWhatTheOthersWrote() throws Exception {
-        assumeTrue(Files.isWritable(Path.of("/dev/fuse")) && System.getProperty("user.name").equals("root"),
-                "mounting needs root and /dev/fuse");
+        FuseClient.assumeMountable();
         try (Minio minio = Minio.start(directory);
                 S3Clients buckets = Buckets.of(minio);
-                SecureCluster cluster = new SecureCluster(directory)) {
+                SecureCluster cluster = new SecureCluster(directory, 3)) {
             cluster.start();
             configure(cluster, minio, buckets.client());
             try (PythonSession spark = PythonSession.withSpark(directory, sparkProperties(cluster),
@@ -93,13 +88,7 @@ class FourClientsTest {
         buckets.createBucket(request -> request.bucket("blobs"));
         cluster.run("mount", "set-storage", "default", "--blob-store", "s3://blobs/default", "--location-prefix",
                 "s3://source/", "--endpoint", minio.endpoint().toString(), "--region", Minio.REGION);
-        try (Connection connection = DriverManager.getConnection(cluster.adminUrl());
-                Statement statement = connection.createStatement()) {
-            for (String user : List.of(USER, GATEWAY_USER)) {
-                statement.execute("CREATE USER " + user + " PASSWORD '" + SecureCluster.PASSWORD + "'");
-                statement.execute("GRANT ALL ON MOUNT \"default\" TO " + user);
-            }
-        }
+        cluster.createUsers(USER, GATEWAY_USER);
     }
 
     /** Leaves the class of the file system to Hadoop's discovery, which finds a jar on Spark's own class path. */

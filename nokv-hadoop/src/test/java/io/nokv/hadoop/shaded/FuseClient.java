@@ -1,6 +1,7 @@
 package io.nokv.hadoop.shaded;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.testing.ChildProcess;
 import java.io.FileOutputStream;
@@ -19,6 +20,11 @@ final class FuseClient implements FileClient, AutoCloseable {
     FuseClient(SecureCluster cluster, String user, Map<String, String> environment) throws IOException {
         mountPoint = Files.createDirectory(cluster.file("mounted"));
         process = cluster.startGateway(user, environment, "fuse", mountPoint.toString(), "--mount", "default");
+    }
+
+    static void assumeMountable() {
+        assumeTrue(Files.isWritable(Path.of("/dev/fuse")) && System.getProperty("user.name").equals("root"),
+                "mounting needs root and /dev/fuse");
     }
 
     void awaitMount() throws IOException {

@@ -67,6 +67,10 @@ final class GatewayClient implements FileClient, AutoCloseable {
                 .build();
     }
 
+    S3Client client() {
+        return client;
+    }
+
     void killAndRestart() throws IOException {
         close();
         process.restart();

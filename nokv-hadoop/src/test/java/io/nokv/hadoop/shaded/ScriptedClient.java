@@ -27,9 +27,15 @@ record ScriptedClient(PythonSession session, Path transfer) implements FileClien
         return new ScriptedClient(spark, transfer);
     }
 
-    /** Returns the fsspec file system of a Python session, and defines its {@code servers} and {@code options}. */
+    /** Returns the fsspec file system of a Python session. */
     static ScriptedClient fsspec(PythonSession python, SecureCluster cluster, String user, Path transfer)
             throws IOException {
+        connectFsspec(python, cluster, user);
+        return new ScriptedClient(python, transfer);
+    }
+
+    /** Defines the file system {@code fs} in a Python session, with its {@code servers} and {@code options}. */
+    static void connectFsspec(PythonSession python, SecureCluster cluster, String user) throws IOException {
         python.run("""
                 import fsspec, nokv.filesystem
                 fsspec.register_implementation("nokv", nokv.filesystem.NokvFileSystem, clobber=True)
@@ -42,7 +48,6 @@ record ScriptedClient(PythonSession session, Path transfer) implements FileClien
                 def read(name):
                     return fs.cat_file("/default/shared/" + name)
                 """.formatted(cluster.addresses("grpc"), user, SecureCluster.PASSWORD, cluster.file("ca.crt")));
-        return new ScriptedClient(python, transfer);
     }
 
     private void write(byte[] bytes) throws IOException {

@@ -12,6 +12,10 @@ import io.nokv.testing.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -19,16 +23,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three node processes with TLS and the superuser {@code admin}. Every user has the same password. */
+/** Node processes with TLS and the superuser {@code admin}. Every user has the same password. */
 final class SecureCluster implements AutoCloseable {
     static final String PASSWORD = "correct-horse";
-    private static final int NODES = 3;
 
     private final Path directory;
+    private final int nodes;
     private NodeProcesses cluster;
     private int leader;
 
-    SecureCluster(Path directory) {
+    SecureCluster(Path directory, int nodes) {
+        this.nodes = nodes;
         this.directory = directory;
     }
 
@@ -38,7 +43,7 @@ final class SecureCluster implements AutoCloseable {
         runProgram(newKey + " -CA ca.crt -CAkey ca.key -subj /CN=node -addext basicConstraints=critical,CA:FALSE"
                 + " -addext subjectAltName=IP:127.0.0.1 -keyout node.key -out node.crt");
         Files.writeString(file("password"), PASSWORD);
-        cluster = NodeProcesses.start(directory, NODES,
+        cluster = NodeProcesses.start(directory, nodes,
                 List.of("\"adminPasswordFile\": \"" + file("password") + "\"",
                         "\"tls\": {\"certificate\": \"%s\", \"key\": \"%s\", \"authority\": \"%s\"}"
                                 .formatted(file("node.crt"), file("node.key"), file("ca.crt"))),
@@ -53,7 +58,7 @@ final class SecureCluster implements AutoCloseable {
     private int findLeader() {
         NokvConfig config = ConfigFile.find(cluster.config(0), directory);
         try (Nodes peers = Nodes.of(config, config.cluster().hosts())) {
-            return Await.value("a leader", () -> IntStream.range(0, NODES).filter(index -> {
+            return Await.value("a leader", () -> IntStream.range(0, nodes).filter(index -> {
                 Node node = peers.ask(cluster.addresses().get(index));
                 return node != null && node.getServes();
             }).findFirst(), OptionalInt::isPresent).orElseThrow();
@@ -66,13 +71,24 @@ final class SecureCluster implements AutoCloseable {
 
     /** Returns the addresses of a protocol, starting with the first leader, so that every client connects to that node. */
     String addresses(String protocol) {
-        return IntStream.range(0, NODES).mapToObj(i -> cluster.nodes().get((leader + i) % NODES).address(protocol))
+        return IntStream.range(0, nodes).mapToObj(i -> cluster.nodes().get((leader + i) % nodes).address(protocol))
                 .collect(Collectors.joining(","));
     }
 
     String adminUrl() {
         return "jdbc:nokv://" + addresses("jdbc") + "/default?user=admin&sslrootcert=" + file("ca.crt")
                 + "&passwordFile=" + file("password");
+    }
+
+    /** Creates users with all privileges on the mount {@code default}. */
+    void createUsers(String... users) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(adminUrl());
+                Statement statement = connection.createStatement()) {
+            for (String user : users) {
+                statement.execute("CREATE USER " + user + " PASSWORD '" + PASSWORD + "'");
+                statement.execute("GRANT ALL ON MOUNT \"default\" TO " + user);
+            }
+        }
     }
 
     private List<String> connected(String servers, String user, String... arguments) {
@@ -90,7 +106,7 @@ final class SecureCluster implements AutoCloseable {
 
     /** Runs a command as {@code admin} on a node that is never killed, and returns its output. */
     String run(String... arguments) {
-        String survivor = cluster.nodes().get((leader + 1) % NODES).address("grpc");
+        String survivor = cluster.nodes().get((leader + 1) % nodes).address("grpc");
         return CapturedRun.of(connected(survivor, "admin", arguments).toArray(String[]::new)).expect(0).out();
     }
 

@@ -1,0 +1,132 @@
+package io.nokv.hadoop.shaded;
+
+import static io.nokv.hadoop.shaded.NameCall.DONE;
+import static io.nokv.hadoop.shaded.NameCall.EXISTS;
+import static io.nokv.hadoop.shaded.NameCall.MISSING;
+
+import io.nokv.hadoop.shaded.NameCall.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The expected state of two directories with a few files, and the source of random calls on them. The directories rotate among three names. */
+final class NameModel {
+    /** A file that never leaves its directory, because S3 deletes a directory with its last object. */
+    private static final String KEEP = "keep";
+    private static final List<String> NAMES = List.of("a", "b");
+
+    /** A file's bytes by each of its paths. Links share the object. */
+    private final Map<String, StringBuilder> files = new TreeMap<>();
+    private final List<String> directories = new ArrayList<>(List.of("d", "e"));
+    private final Random random;
+    private String freeDirectory = "f";
+    private int writes;
+
+    NameModel(Random random) {
+        this.random = random;
+    }
+
+    static String abbreviated(String text) {
+        return text.length() <= 40 ? text : text.substring(0, 20) + "... (" + text.length() + " bytes)";
+    }
+
+    /** Returns the calls that create the directories, for a client that creates missing parents. */
+    List<NameCall> setUp() {
+        return directories.stream().map(directory -> new NameCall(Action.WRITE, directory + "/" + KEEP, KEEP)).toList();
+    }
+
+    /** Returns a read of every name. */
+    List<NameCall> readAll() {
+        return directories.stream()
+                .flatMap(directory -> NAMES.stream().map(name -> new NameCall(Action.READ, directory + "/" + name, "")))
+                .toList();
+    }
+
+    <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private String anyDirectory() {
+        return random.nextInt(8) == 0 ? freeDirectory : pick(directories);
+    }
+
+    /** Returns unique bytes. Some exceed the limit of inline data, and a page. */
+    private String newBytes() {
+        String word = ++writes + ";";
+        return word.repeat(1 + random.nextInt(random.nextInt(4) == 0 ? 10_000 / word.length() : 3));
+    }
+
+    /** Returns a random call. A new name is always in an existing directory, because only some clients create parents. */
+    NameCall next(Action action) {
+        String source = anyDirectory() + "/" + pick(NAMES);
+        String target = pick(directories) + "/" + pick(NAMES);
+        return switch (action) {
+            case READ, UNLINK, HOLD -> new NameCall(action, source, "");
+            case LIST -> new NameCall(action, anyDirectory(), "");
+            case WRITE, CREATE -> new NameCall(action, target, newBytes());
+            case APPEND -> new NameCall(action, source, newBytes());
+            case TRUNCATE -> new NameCall(action, source,
+                    Integer.toString(files.containsKey(source) ? random.nextInt(files.get(source).length() + 1) : 0));
+            case LINK -> new NameCall(action, source, target);
+            case RENAME -> source.equals(target)
+                    ? new NameCall(action, pick(directories), freeDirectory)
+                    : new NameCall(action, source, target);
+        };
+    }
+
+    /** Applies a call, and returns the result that the client must get. */
+    String apply(NameCall call, NameCall.Client client) {
+        String name = call.name();
+        String argument = call.argument();
+        StringBuilder file = files.get(name);
+        if (file == null) {
+            return applyWithoutFile(call);
+        }
+        switch (call.action()) {
+            case READ, HOLD -> {
+                return file.toString();
+            }
+            case LIST -> throw new IllegalArgumentException(name + " is not a directory");
+            case CREATE -> {
+                return EXISTS;
+            }
+            case WRITE -> files.put(name,
+                    client.replacesFiles() ? new StringBuilder(argument) : file.replace(0, file.length(), argument));
+            case APPEND -> file.append(argument);
+            case TRUNCATE -> file.setLength(Integer.parseInt(argument));
+            case LINK -> {
+                return files.putIfAbsent(argument, file) == null ? DONE : EXISTS;
+            }
+            case RENAME -> {
+                // A rename between two links of one file does nothing.
+                if (files.put(argument, file) != file) {
+                    files.remove(name);
+                }
+            }
+            case UNLINK -> files.remove(name);
+        }
+        return DONE;
+    }
+
+    private String applyWithoutFile(NameCall call) {
+        if (call.action() == Action.WRITE || call.action() == Action.CREATE) {
+            files.put(call.name(), new StringBuilder(call.argument()));
+            return DONE;
+        }
+        if (!directories.contains(call.name())) {
+            return MISSING;
+        }
+        String prefix = call.name() + "/";
+        List<String> paths = files.keySet().stream().filter(path -> path.startsWith(prefix)).toList();
+        if (call.action() == Action.LIST) {
+            return paths.stream().map(path -> path.substring(prefix.length())).collect(Collectors.joining(" "));
+        }
+        paths.forEach(path -> files.put(call.argument() + "/" + path.substring(prefix.length()), files.remove(path)));
+        directories.set(directories.indexOf(call.name()), call.argument());
+        freeDirectory = call.name();
+        return DONE;
+    }
+}
