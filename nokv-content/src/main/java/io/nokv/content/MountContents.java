@@ -205,6 +205,22 @@ public final class MountContents implements AutoCloseable {
         shared.stores.claim(replace);
     }
 
+    /**
+     * Gives the directory of the store the mode 0700, so that only its owner can read or write blobs.
+     *
+     * @throws IOException if the store is not a directory, or is not marked as this mount's
+     */
+    public void makeStorePrivate() throws IOException {
+        BlobStore store = shared.stores.require();
+        if (!(store instanceof DirectoryStore directory)) {
+            throw new IOException(
+                    "cannot make the blob store " + store
+                            + " private: it is not a directory; use a policy of its bucket");
+        }
+        shared.stores.requireOwned(store);
+        directory.makePrivate();
+    }
+
     /** Runs a task at an interval until this is closed. A failure is logged as "cannot " followed by {@code action}. */
     public void repeat(String action, Duration interval, Task task) {
         shared.background.repeat(action, interval, task);

@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +44,13 @@ public final class DirectoryStore implements BlobStore {
     /** Creates the directory and its parents durably, unless they exist. */
     public void create() throws IOException {
         createDurably(root);
+    }
+
+    /** Closes the directory to all users but its owner. They then cannot reach the blobs, whatever the modes of the blobs. */
+    public void makePrivate() throws IOException {
+        requireRoot();
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+        force(root);
     }
 
     private static void createDurably(Path directory) throws IOException {

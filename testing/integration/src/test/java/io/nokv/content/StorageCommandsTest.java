@@ -16,6 +16,7 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -91,6 +92,11 @@ class StorageCommandsTest {
             }
             nokv("blobs", "collect").expect(1);
             nokv("blobs", "claim").expect(0);
+            Files.setPosixFilePermissions(store, PosixFilePermissions.fromString("rwxr-xr-x"));
+            nokv("blobs", "claim").expect(0);
+            assertEquals("rwxr-xr-x", PosixFilePermissions.toString(Files.getPosixFilePermissions(store)));
+            nokv("blobs", "claim", "--private").expect(0);
+            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(store)));
 
             long inode = createFile(files, "/d/file", new byte[100]);
             try (StagedContent abandoned = files.stage(0)) {

@@ -77,6 +77,9 @@ public final class BlobsCommand implements Runnable {
         @Option(names = "--force", description = "Takes the store from another mount. Stop that mount's writers first.")
         private boolean force;
 
+        @Option(names = "--private", description = "Makes the store's directory accessible only to its owner.")
+        private boolean isPrivate;
+
         Claim(Terminal terminal) {
             super(terminal);
         }
@@ -84,6 +87,9 @@ public final class BlobsCommand implements Runnable {
         @Override
         Table run(MountContents contents) throws IOException {
             contents.claimStore(force);
+            if (isPrivate) {
+                contents.makeStorePrivate();
+            }
             Table table = new Table("mount", "owner");
             table.row(mount(), contents.namespace().contents().ownership(mount()).owner());
             return table;
