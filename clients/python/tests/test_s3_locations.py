@@ -5,8 +5,11 @@ import http.server
 import importlib.util
 import os
 import socket
+import subprocess
+import sys
 import threading
 import unittest
+from unittest import mock
 
 import fsspec
 
@@ -46,6 +49,7 @@ class OneObject(http.server.BaseHTTPRequestHandler):
     def respond(self, status, data, body):
         self.send_response(status)
         self.send_header("ETag", self.etag(data))
+        self.send_header("Last-Modified", self.date_time_string(0))
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         if self.command == "GET":
@@ -75,6 +79,34 @@ class S3LocationTest(FileSystemCase):
         self.assertReason("CONTENT_CHANGED", fs.cat_file, path)
 
 
+# The garbage collector of each child runs on its event loop, as it can in a DataLoader's worker. A child ends like such a worker, or like a program.
+FORKING_PARENT = """
+import gc, os, sys
+import fsspec.asyn
+from support import OPTIONS, SERVERS
+
+async def collect():
+    gc.collect()
+
+gc.disable()
+# A lost response must not be hidden by a retry. The options differ, so that blobs and locations have their own connections.
+fs = fsspec.filesystem("nokv", servers=SERVERS, blob_options={"config_kwargs": {"read_timeout": 3600}},
+                       locations={"s3": {"config_kwargs": {"read_timeout": 3601}}}, **OPTIONS)
+root, data = sys.argv[1], os.urandom(10_000)
+for end in (os._exit, sys.exit, None):
+    fs.pipe_file(root + "/f", data)
+    assert fs.cat_file(root + "/located") == b"object"
+    if end is None:
+        break
+    child = os.fork()
+    if child == 0:
+        fs.cat_file(root + "/f")
+        fsspec.asyn.sync(fsspec.asyn.get_loop(), collect)
+        end(0 if fs.cat_file(root + "/f") == data else 1)
+    assert os.waitpid(child, 0)[1] == 0
+"""
+
+
 @unittest.skipUnless("NOKV_S3_ENDPOINT" in os.environ, "needs MinIO")
 class MinioTest(MountCase):
     def bucket(self, name):
@@ -93,6 +125,22 @@ class MinioTest(MountCase):
         self.assertEqual([f"blobs/blobs/{blob[:2]}/{blob}", "blobs/blobs/owner"], s3.find("blobs"))
         MountBlobStore(self.client).delete(blob)
         self.assertReason("IO_ERROR", self.fs.cat_file, self.root + "/f")
+
+    def test_a_forked_child_leaves_the_connections_of_its_parent_alone(self):
+        self.bucket("forks").pipe_file("forks/data/object", b"object")
+        self.client.put("/located", Content.of_location("s3://forks/data/object", 6))
+        # A separate process, because the test's own references must not keep a file system alive.
+        subprocess.run([sys.executable, "-c", FORKING_PARENT, self.root], cwd=os.path.dirname(__file__), check=True, timeout=300)
+
+    def test_an_old_s3fs_is_named_as_the_reason_why_a_version_cannot_be_read(self):
+        self.bucket("old")
+        self.client.put("/pinned", Content.of_location("s3://old/data/object", 6, version_id="1"))
+        with mock.patch("s3fs.__version__", "0.4.2"):
+            self.assertIn("s3fs 0.4.2", str(self.assertReason("UNSUPPORTED", self.fs.cat_file, self.root + "/pinned")))
+
+    def test_a_bucket_cannot_be_made_private(self):
+        self.bucket("public")
+        self.assertReason("UNSUPPORTED", MountBlobStore, self.client, private=True)
 
     def test_a_pinned_location_gives_its_bytes_or_an_error(self):
         s3, old = self.bucket("versions"), b"0123456789"

@@ -33,6 +33,16 @@ class StoreTest(MountCase):
         self.assertEqual([100_000, 50_000], [part.length for part in self.client.stat("/split", content=True).content.extents])
         self.assertEqual(data, self.fs.cat_file(self.root + "/split"))
 
+    def test_a_private_store_admits_only_its_owner(self):
+        store = self.local / "store"
+        store.chmod(0o755)
+        self.fs.pipe_file(self.root + "/shared", os.urandom(10_000))
+        self.assertEqual(0o755, store.stat().st_mode & 0o777)
+        self.filesystem(blob_options={"private": True}).pipe_file(self.root + "/private", os.urandom(10_000))
+        self.assertEqual(0o700, store.stat().st_mode & 0o777)
+        nokv.FsspecBlobStore(str(self.local / "new/store"), private=True).write("00" * 16, b"bytes")
+        self.assertEqual(0o700, (self.local / "new/store").stat().st_mode & 0o777)
+
     def test_a_damaged_blob_is_an_error(self):
         data = os.urandom(150_000)
         self.fs.pipe_file(self.root + "/f", data)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 import os
 import re
 import stat
@@ -11,6 +12,7 @@ from typing import Any, Mapping
 
 import fsspec
 
+from nokv._forks import protected
 from nokv._storage import local_path, prefixes_of, s3_options
 from nokv.admin import Storage
 from nokv.errors import NokvError, PermissionDenied
@@ -20,6 +22,7 @@ _OBJECT_STORES = ("s3", "s3a", "gs", "gcs", "abfs", "az")
 _ETAG_PREFIX = "etag:"
 _S3_ETAG = re.compile(r"[0-9a-f]{32}(-[0-9]+)?")
 _MAX_TRACKED_FILES = 1024
+_MIN_S3FS = (2022, 11)  # As in the extra "s3" of pyproject.toml.
 
 
 @dataclass(frozen=True)
@@ -79,6 +82,13 @@ def _difference(entry: Entry, content: Content, found: _ObjectState) -> str | No
     return None
 
 
+def _require_versions(location: str) -> None:
+    """Fails unless s3fs can read a version of an object. pip installs s3fs 0.4.2 when newer ones conflict with the installed botocore."""
+    installed = importlib.import_module("s3fs").__version__
+    if tuple(map(int, re.findall(r"[0-9]+", installed)[:2])) < _MIN_S3FS:
+        raise NokvError("UNSUPPORTED", f"cannot read a version of {location} with s3fs {installed}; install s3fs 2022.11 or later")
+
+
 def _forbidden(location: str) -> NokvError:
     return PermissionDenied("NOT_PERMITTED", f"cannot read {location}: it is outside the location prefixes of the mount; "
                                              "an administrator can add one with nokv mount set-storage")
@@ -116,12 +126,13 @@ class LocationReader:
         if scheme in ("s3", "s3a"):
             options = s3_options(storage, options)
             if content.version_id:
+                _require_versions(location)
                 options, pin = {**options, "version_aware": True}, {"version_id": content.version_id}
         elif content.version_id and not content.etag:
             raise NokvError("UNSUPPORTED", f"cannot read version {content.version_id} of {location}: only S3 has version ids")
         # The class is chosen directly, so that "::" in a stored location cannot chain further file systems.
         kind = fsspec.get_filesystem_class(scheme)
-        filesystem = kind(**{**kind._get_kwargs_from_urls(location), **options})
+        filesystem = protected(kind(**{**kind._get_kwargs_from_urls(location), **options}))
 
         def verify() -> None:
             filesystem.invalidate_cache(location)

@@ -47,6 +47,7 @@ class WrittenFile(AbstractBufferedFile):
 
     def __init__(self, filesystem: AbstractFileSystem, path: str, client: Client, inner: str, stores: BlobStores,
                  exclusive: bool, block_size: int | None, autocommit: bool) -> None:
+        self.transaction: FileTransaction | None = None
         self._client = client
         self._inner = inner
         self._stores = stores
@@ -81,10 +82,7 @@ class WrittenFile(AbstractBufferedFile):
 
     def _upload(self, data: bytes) -> None:
         store = self._stores.of(self._client)
-        if self.autocommit:
-            self.renew()
-        else:
-            self.fs.transaction.renew()
+        (self.transaction or self).renew()
         blob = self._client.begin_uploads()[0]
         store.write(blob, data + checksums(blob, data))
         offset = self._extents[-1].offset + self._extents[-1].length if self._extents else 0
@@ -236,6 +234,10 @@ class FileTransaction(Transaction):
         super().__init__(filesystem)
         self._checked = time.monotonic()
 
+    def add(self, file: WrittenFile) -> None:
+        file.transaction = self
+        self.files.append(file)
+
     def renew(self) -> None:
         """Extends the leases of the files that wait for the commit."""
         if time.monotonic() - self._checked > _RENEW_SECONDS:
@@ -246,8 +248,6 @@ class FileTransaction(Transaction):
     def complete(self, commit: bool = True) -> None:
         pending = list(self.files)
         self.files.clear()
-        self.fs._intrans = False
-        self.fs._transaction = None
         try:
             if commit and pending:
                 for file in pending:

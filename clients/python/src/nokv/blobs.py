@@ -11,6 +11,7 @@ import fsspec.core
 from fsspec.implementations.local import LocalFileSystem
 
 from nokv._checksums import read_verified
+from nokv._forks import protected
 from nokv._locations import LocationReader
 from nokv._storage import local_path, s3_options
 from nokv.client import Client
@@ -40,20 +41,31 @@ def _sync_directories(*names: str) -> None:
             os.close(directory)
 
 
+def _make_private(directory: str) -> None:
+    """Creates a directory unless it exists, and closes it to other users. They then cannot reach its files, whatever the files' modes."""
+    os.makedirs(directory, mode=0o700, exist_ok=True)
+    if os.stat(directory).st_mode & 0o077:
+        os.chmod(directory, 0o700)
+
+
 class FsspecBlobStore:
     """Blobs in any fsspec file system, such as a local directory or "s3://bucket/prefix". Picklable.
 
     A blob is the object URL/XX/ID, where XX are the first two digits of its id. The Java library uses the same layout.
+    With `private`, a write first makes the store's directory accessible only to its owner.
     """
 
-    def __init__(self, url: str, **storage_options: Any) -> None:
+    def __init__(self, url: str, *, private: bool = False, **storage_options: Any) -> None:
+        if private and fsspec.core.split_protocol(url)[0] not in (None, "file", "local"):
+            raise NokvError("UNSUPPORTED", f"cannot make the blob store {url} private: it is not a directory; use a policy of its bucket")
+        self._is_private = private
         self._url = url
         self._options = storage_options
 
     def _root(self) -> tuple[Any, str]:
-        # fsspec caches its file systems by process, so this is cheap and safe after a fork.
+        # fsspec caches its file systems by process, so this is cheap.
         filesystem, directory = fsspec.core.url_to_fs(self._url, **self._options)
-        return filesystem, directory
+        return protected(filesystem), directory
 
     def _locate(self, blob: str) -> tuple[Any, str]:
         filesystem, directory = self._root()
@@ -70,6 +82,8 @@ class FsspecBlobStore:
             filesystem.pipe_file(path, data)
             return
         shard = os.path.dirname(path)
+        if self._is_private:
+            _make_private(os.path.dirname(shard))
         os.makedirs(shard, exist_ok=True)
         with open(path, "wb") as file:
             file.write(data)
@@ -88,7 +102,7 @@ class FsspecBlobStore:
 class MountBlobStore(FsspecBlobStore):
     """The blob store that a client's mount records. It writes and deletes only if the store's object `owner` names the mount's. Picklable.
 
-    `storage_options` are those of s3fs, such as credentials.
+    `storage_options` are those of s3fs, such as credentials, or `private` for a directory.
     """
 
     def __init__(self, client: Client, **storage_options: Any) -> None:
@@ -102,7 +116,7 @@ class MountBlobStore(FsspecBlobStore):
 
     def _root(self) -> tuple[Any, str]:
         if self._url.startswith("s3://"):
-            return fsspec.filesystem("s3", **self._options), self._url[len("s3://"):]
+            return protected(fsspec.filesystem("s3", **self._options)), self._url[len("s3://"):]
         return LocalFileSystem(), local_path(self._url) or self._url
 
     def _require_owner(self, claim: bool) -> None:

@@ -9,7 +9,7 @@ import os
 import re
 import shutil
 from glob import has_magic
-from typing import Any, Callable, Iterator, Mapping
+from typing import Any, Callable, ContextManager, Iterator, Mapping
 
 from fsspec.callbacks import NoOpCallback
 from fsspec.compression import compr
@@ -20,7 +20,8 @@ from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 from nokv import _patterns
 from nokv._listing import TreeListings
 from nokv._mapping import Mapper
-from nokv._writing import CompressedFile, FileTransaction, WrittenFile, already_exists
+from nokv._transactions import OpenTransactions, SharedTransaction
+from nokv._writing import CompressedFile, WrittenFile, already_exists
 from nokv.blobs import BlobStore, BlobStores, ContentReader, FsspecBlobStore
 from nokv.client import Client
 from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError, NotADirectory, NotFound
@@ -84,6 +85,7 @@ class NokvFileSystem(AbstractFileSystem):
         self._blob_options = blob_options
         self._stores = BlobStores(self._blobs, blob_options)
         self._locations = locations
+        self._transactions = OpenTransactions()
 
     def _reader(self, client: Client) -> ContentReader:
         return ContentReader(client, self._blobs, self._locations, blob_options=self._blob_options)
@@ -296,22 +298,31 @@ class NokvFileSystem(AbstractFileSystem):
         return Mapper(root, self, check=check, create=create, missing_exceptions=missing_exceptions)
 
     @property
-    def transaction(self) -> FileTransaction:
-        current: FileTransaction = self._transaction or FileTransaction(self)
-        self._transaction: FileTransaction | None = current
+    def transaction(self) -> SharedTransaction:
+        """The transaction of this object. It also takes the files that other threads open meanwhile; see `thread_transaction`."""
+        current: SharedTransaction = self._transactions.shared() or self._transaction or SharedTransaction(self, self._transactions)
+        self._transaction: SharedTransaction | None = current
         return current
 
-    def start_transaction(self) -> FileTransaction:
-        self._transaction = None
-        self.transaction.start()
-        return self.transaction
+    def start_transaction(self) -> SharedTransaction:
+        started = SharedTransaction(self, self._transactions)
+        started.start()
+        return started
+
+    def thread_transaction(self) -> ContextManager[None]:
+        """Returns a context manager that commits together the files that the calling thread opens through this object in its block."""
+        return self._transactions.of_thread(self)
 
     def open(self, path: str, mode: str = "rb", block_size: int | None = None, cache_options: Any = None,
              compression: str | None = None, **options: Any) -> Any:
         if "b" not in mode or "r" in mode:
             return super().open(path, mode, block_size, cache_options, compression, **options)
         codec = get_compression(self._strip_protocol(path), compression)
-        file = super().open(path, mode, block_size, cache_options, **options)
+        transaction = self._transactions.current()
+        autocommit = options.pop("autocommit", transaction is None)
+        file = self._open(self._strip_protocol(path), mode, block_size, autocommit, cache_options, **options)
+        if not autocommit:
+            (transaction or self.transaction).add(file)
         return file if codec is None else CompressedFile(file, compr[codec])
 
     def _open(self, path: str, mode: str = "rb", block_size: int | None = None, autocommit: bool = True,
