@@ -49,8 +49,9 @@ final class NameModel {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    private String anyDirectory() {
-        return random.nextInt(8) == 0 ? freeDirectory : pick(directories);
+    /** Returns a path in an existing directory. */
+    String anyPath() {
+        return pick(directories) + "/" + pick(NAMES);
     }
 
     /** Returns unique bytes. Some exceed the limit of inline data, and a page. */
@@ -59,20 +60,20 @@ final class NameModel {
         return word.repeat(1 + random.nextInt(random.nextInt(4) == 0 ? 10_000 / word.length() : 3));
     }
 
-    /** Returns a random call. A new name is always in an existing directory, because only some clients create parents. */
-    NameCall next(Action action) {
-        String source = anyDirectory() + "/" + pick(NAMES);
-        String target = pick(directories) + "/" + pick(NAMES);
+    /** Returns a random call on a path. A new name is always in an existing directory, because only some clients create parents. */
+    NameCall next(Action action, String source) {
+        String parent = source.substring(0, source.indexOf('/'));
+        String target = anyPath();
         return switch (action) {
             case READ, UNLINK, HOLD -> new NameCall(action, source, "");
-            case LIST -> new NameCall(action, anyDirectory(), "");
-            case WRITE, CREATE -> new NameCall(action, target, newBytes());
+            case LIST -> new NameCall(action, parent, "");
+            case WRITE, CREATE -> new NameCall(action, directories.contains(parent) ? source : target, newBytes());
             case APPEND -> new NameCall(action, source, newBytes());
             case TRUNCATE -> new NameCall(action, source,
                     Integer.toString(files.containsKey(source) ? random.nextInt(files.get(source).length() + 1) : 0));
             case LINK -> new NameCall(action, source, target);
             case RENAME -> source.equals(target)
-                    ? new NameCall(action, pick(directories), freeDirectory)
+                    ? new NameCall(action, parent, freeDirectory)
                     : new NameCall(action, source, target);
         };
     }

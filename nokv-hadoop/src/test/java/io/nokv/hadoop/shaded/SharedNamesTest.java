@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.nokv.hadoop.NokvFileSystem;
+import io.nokv.hadoop.shaded.NameCall.Action;
 import io.nokv.hadoop.shaded.NameCall.Client;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -28,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.INTEGRATION)
 class SharedNamesTest {
     private static final long SECONDS = Long.getLong("nokv.seconds", 0);
-    private static final int MIN_CALLS = Tier.size(600, 5_000);
-    private static final int CALLS_BETWEEN_FULL_READS = 50;
+    private static final int MIN_ROUNDS = Tier.size(300, 2_000);
+    private static final int ROUNDS_BETWEEN_FULL_READS = 20;
     private static final int SHOWN_CALLS = 40;
     private static final String USER = "ada";
     private static final String GATEWAY_USER = "gateway";
@@ -78,16 +79,31 @@ class SharedNamesTest {
     private void run(NameModel model, List<Client> clients) {
         model.setUp().forEach(call -> check(model, clients.getFirst(), call));
         long endNanos = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
-        int calls = 0;
-        while (calls < MIN_CALLS || System.nanoTime() - endNanos < 0) {
+        int rounds = 0;
+        while (rounds < MIN_ROUNDS || System.nanoTime() - endNanos < 0) {
             Client client = model.pick(clients);
-            check(model, client, model.next(model.pick(List.copyOf(client.actions()))));
-            if (++calls % CALLS_BETWEEN_FULL_READS == 0) {
+            round(model, client, model.pick(clients));
+            if (++rounds % ROUNDS_BETWEEN_FULL_READS == 0) {
                 model.readAll().forEach(call -> check(model, client, call));
             }
         }
         clients.forEach(client -> model.readAll().forEach(call -> check(model, client, call)));
-        System.out.println(calls + " random calls agreed with the model");
+        System.out.println(rounds + " rounds agreed with the model");
+    }
+
+    /** A cache can be outdated only for a moment, so a client uses a path just before and just after another client, which often renames it. */
+    private void round(NameModel model, Client client, Client other) {
+        String path = model.anyPath();
+        check(model, client, model.next(model.pick(List.of(Action.READ, Action.WRITE)), path));
+        Action between = other.actions().contains(Action.RENAME)
+                ? model.pick(List.of(Action.RENAME, anyAction(model, other)))
+                : anyAction(model, other);
+        check(model, other, model.next(between, path));
+        check(model, client, model.next(anyAction(model, client), path));
+    }
+
+    private static Action anyAction(NameModel model, Client client) {
+        return model.pick(List.copyOf(client.actions()));
     }
 
     private void check(NameModel model, Client client, NameCall call) {
