@@ -13,6 +13,7 @@ import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.SyncRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The changes and transactions of a {@link NamespaceClient}. */
 public sealed interface ClientChanges extends Namespace permits NamespaceClient {
@@ -21,16 +22,16 @@ public sealed interface ClientChanges extends Namespace permits NamespaceClient 
     }
 
     @Override
-    default MutationResult apply(Mutation mutation, RequestId id) {
+    default MutationResult apply(Mutation mutation, @Nullable RequestId id) {
         return MutationCall.of(mutation, connection().id(id)).send(connection(), Destination.of(mutation));
     }
 
-    default CompletableFuture<MutationResult> applyAsync(Mutation mutation, RequestId id) {
+    default CompletableFuture<MutationResult> applyAsync(Mutation mutation, @Nullable RequestId id) {
         return MutationCall.of(mutation, connection().id(id)).sendAsync(connection(), Destination.of(mutation));
     }
 
     @Override
-    default MutationResult apply(Change change, RequestId id) {
+    default MutationResult apply(Change change, @Nullable RequestId id) {
         Destination to = Destination.of(change);
         // Only a step can carry may_fail.
         return change.mayFail()
@@ -38,7 +39,7 @@ public sealed interface ClientChanges extends Namespace permits NamespaceClient 
                 : WireValues.result(connection().call(Rpc.APPLY, to, WirePaths.apply(change, connection().id(id, to))));
     }
 
-    default CompletableFuture<MutationResult> applyAsync(Change change, RequestId id) {
+    default CompletableFuture<MutationResult> applyAsync(Change change, @Nullable RequestId id) {
         Destination to = Destination.of(change);
         return change.mayFail()
                 ? transactAsync(List.of(change), id).thenApply(results -> results.get(0))
@@ -47,19 +48,20 @@ public sealed interface ClientChanges extends Namespace permits NamespaceClient 
     }
 
     @Override
-    default MutationResult renameSubtree(Mutation.Rename rename, RequestId id) {
+    default MutationResult renameSubtree(Mutation.Rename rename, @Nullable RequestId id) {
         return WireValues.result(
                 connection().call(Rpc.RENAME_SUBTREE, Destination.of(rename),
                         WireRequests.rename(rename, connection().id(id))));
     }
 
     @Override
-    default List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
+    default List<MutationResult> transact(List<? extends Operation> steps, @Nullable RequestId id) {
         Destination to = Destination.of(steps);
         return Messages.results(connection().call(Rpc.TRANSACT, to, Messages.transact(steps, connection().id(id, to))));
     }
 
-    default CompletableFuture<List<MutationResult>> transactAsync(List<? extends Operation> steps, RequestId id) {
+    default CompletableFuture<List<MutationResult>> transactAsync(List<? extends Operation> steps,
+            @Nullable RequestId id) {
         Destination to = Destination.of(steps);
         return connection().callAsync(Rpc.TRANSACT, to, Messages.transact(steps, connection().id(id, to)),
                 Messages::results);

@@ -30,6 +30,7 @@ import io.nokv.proto.fsmeta.v1.ListPathResponse;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The reads and watches of a {@link NamespaceClient}. */
 public sealed interface ClientReads extends Namespace permits NamespaceClient {
@@ -154,19 +155,20 @@ public sealed interface ClientReads extends Namespace permits NamespaceClient {
     }
 
     @Override
-    default NamePage readDir(String mount, long directory, FileName after, int limit, long version) {
+    default NamePage readDir(String mount, long directory, @Nullable FileName after, int limit, long version) {
         return Messages.namePage(connection().call(Rpc.READ_DIR, Destination.ofInode(mount, directory),
                 Messages.readDir(mount, directory, after, limit, version)));
     }
 
     @Override
-    default DirPage readDirPlus(String mount, long directory, FileName after, int limit, long version) {
+    default DirPage readDirPlus(String mount, long directory, @Nullable FileName after, int limit, long version) {
         return Messages.dirPage(directory,
                 connection().call(Rpc.READ_DIR_PLUS, Destination.ofInode(mount, directory),
                         Messages.readDir(mount, directory, after, limit, version)));
     }
 
-    default CompletableFuture<DirPage> readDirPlusAsync(String mount, long directory, FileName after, int limit,
+    default CompletableFuture<DirPage> readDirPlusAsync(String mount, long directory, @Nullable FileName after,
+            int limit,
             long version) {
         return connection().callAsync(Rpc.READ_DIR_PLUS, Destination.ofInode(mount, directory),
                 Messages.readDir(mount, directory, after, limit, version),
@@ -174,7 +176,7 @@ public sealed interface ClientReads extends Namespace permits NamespaceClient {
     }
 
     @Override
-    default NamePage readDir(String mount, EntryPath directory, FileName after, int limit, long version) {
+    default NamePage readDir(String mount, EntryPath directory, @Nullable FileName after, int limit, long version) {
         return Messages
                 .namePage(
                         connection()
@@ -185,13 +187,14 @@ public sealed interface ClientReads extends Namespace permits NamespaceClient {
     }
 
     @Override
-    default DirPage readDirPlus(String mount, EntryPath directory, FileName after, int limit, long version) {
+    default DirPage readDirPlus(String mount, EntryPath directory, @Nullable FileName after, int limit, long version) {
         ListPathResponse response = connection().call(Rpc.LIST_PATH, Destination.ofListing(mount, directory),
                 Messages.listPath(directory).setReadDirPlus(Messages.readDir(mount, 0, after, limit, version)).build());
         return Messages.dirPage(response.getDirectory(), response.getReadDirPlus());
     }
 
-    default CompletableFuture<DirPage> readDirPlusAsync(String mount, EntryPath directory, FileName after, int limit,
+    default CompletableFuture<DirPage> readDirPlusAsync(String mount, EntryPath directory, @Nullable FileName after,
+            int limit,
             long version) {
         return connection().callAsync(Rpc.LIST_PATH, Destination.ofListing(mount, directory),
                 Messages.listPath(directory).setReadDirPlus(Messages.readDir(mount, 0, after, limit, version)).build(),
