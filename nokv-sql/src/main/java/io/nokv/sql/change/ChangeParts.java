@@ -3,7 +3,6 @@ package io.nokv.sql.change;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.exec.support.Attempts.Done;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
