@@ -58,28 +58,6 @@
     <driver.jar.skip>false</driver.jar.skip>
     <!-- False where the Hadoop file system is needed in one jar: in the packages, the slow tests and the Spark benchmark. -->
     <hadoop.jar.skip>true</hadoop.jar.skip>
-    <!-- The default test tier; the profiles quick and all override these properties. See io.nokv.testing.Tier. -->
-    <test.tier>default</test.tier>
-    <test.excludedGroups>slow</test.excludedGroups>
-    <!-- A test that takes longer hangs: it fails with a thread dump. -->
-    <test.timeout>15 m</test.timeout>
-    <!-- Random tests derive their seeds from this one, so that a build's result follows from its sources. Empty: fresh seeds. -->
-    <test.seeds>1</test.seeds>
-    <!-- Modules that have only integration tests set skipTests to this. -->
-    <test.skipIntegration>false</test.skipIntegration>
-    <!-- The profile coverage puts the JaCoCo agent here. -->
-    <coverage.agent/>
-    <test.jvmArgs>-Xmx${test.heap} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvmArgs>
-    <!-- The profile linux sets this. -->
-    <test.systemJvmArgs/>
-    <!-- The tests are over before the optimizing compiler pays, except in the profile all. -->
-    <test.compilers>-XX:TieredStopAtLevel=1</test.compilers>
-    <test.heap>1g</test.heap>
-    <test.simulatorHeap>1g</test.simulatorHeap>
-    <test.order>alphabetical</test.order>
-    <!-- JVMs that share the test classes of a module. Each pays for its own warm-up; modules whose tests often wait use the second value. -->
-    <test.forks>2</test.forks>
-    <test.waitingForks>3</test.waitingForks>
 
     <archunit.version>1.5.1</archunit.version>
     <avatica.version>1.28.0</avatica.version>
@@ -345,7 +323,9 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
+          <!-- These files have only comments. Without a class file of their own, they would make every build compile every module again. -->
+          <excludes><exclude>**/package-info.java</exclude></excludes>
+          <testExcludes><testExclude>**/package-info.java</testExclude></testExcludes>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
             <arg>-Werror</arg>
@@ -355,26 +335,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{coverage.agent} ${test.jvmArgs} ${test.systemJvmArgs} ${test.compilers}</argLine>
-          <excludedGroups>${test.excludedGroups}</excludedGroups>
+          <!-- A plain `mvn verify` runs the default tier. ./nokv test only compiles with Maven; see io.nokv.testing.runner. -->
+          <argLine>"@${maven.multiModuleProjectDirectory}/build-tools/test-jvm.options" -Dnokv.deterministic=true</argLine>
+          <excludedGroups>system,cluster,slow,lint</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <useSystemClassLoader>true</useSystemClassLoader>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-          <forkCount>${test.forks}</forkCount>
-          <!-- Not that of the file system, which each machine has its own way. -->
-          <runOrder>${test.order}</runOrder>
-          <systemPropertyVariables>
-            <nokv.seeds>${test.seeds}</nokv.seeds>
-            <nokv.tier>${test.tier}</nokv.tier>
-            <nokv.test.log>${maven.multiModuleProjectDirectory}/.nokv-build/test-log.tsv</nokv.test.log>
-          </systemPropertyVariables>
-          <properties>
-            <configurationParameters>
-              junit.jupiter.execution.timeout.default = ${test.timeout}
-              junit.jupiter.execution.timeout.mode = disabled_on_debug
-              junit.jupiter.execution.timeout.threaddump.enabled = true
-            </configurationParameters>
-          </properties>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
       </plugin>
       <plugin>
@@ -400,36 +366,6 @@
   </build>
   <profiles>
     <profile>
-      <id>quick</id>
-      <activation><property><name>test.tier</name><value>quick</value></property></activation>
-      <properties>
-        <test.excludedGroups>slow,integration</test.excludedGroups>
-        <test.skipIntegration>true</test.skipIntegration>
-        <test.waitingForks>2</test.waitingForks>
-        <formatter.skip>true</formatter.skip>
-        <maven.source.skip>true</maven.source.skip>
-        <driver.jar.skip>true</driver.jar.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>all</id>
-      <activation><property><name>test.tier</name><value>all</value></property></activation>
-      <properties>
-        <test.excludedGroups/>
-        <hadoop.jar.skip>false</hadoop.jar.skip>
-        <test.timeout>1d</test.timeout>
-        <test.seeds/>
-        <!-- Long tests are limited by the CPU: the optimizing compiler pays off, and a third JVM only delays the other two. -->
-        <!-- With its default limits for inlining, that compiler takes almost half of the CPU time. -->
-        <test.compilers>-XX:MaxInlineLevel=5 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700 -XX:LoopOptsCount=10 -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000</test.compilers>
-        <test.waitingForks>2</test.waitingForks>
-        <!-- RegionScansTest keeps five nodes with a million entries in one heap. -->
-        <test.heap>3g</test.heap>
-        <!-- SimulatedScaleTest keeps the disks and memtables of 100 stores in one heap. -->
-        <test.simulatorHeap>6g</test.simulatorHeap>
-      </properties>
-    </profile>
-    <profile>
       <!-- All modules record into one file, so that each report includes the tests of the modules above it. -->
       <id>coverage</id>
       <build>
@@ -437,14 +373,23 @@
           <plugin>
             <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>${jacoco.version}</version>
             <configuration>
-              <propertyName>coverage.agent</propertyName>
-              <destFile>${maven.multiModuleProjectDirectory}/.nokv-build/jacoco.exec</destFile>
               <dataFile>${maven.multiModuleProjectDirectory}/.nokv-build/jacoco.exec</dataFile>
             </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <goals><goal>prepare-agent</goal></goals>
-                <configuration><includes><include>io.nokv.*</include></includes><excludes><exclude>io.nokv.proto.*</exclude></excludes></configuration>
+                <id>coverage-agent</id><phase>initialize</phase><goals><goal>copy</goal></goals><inherited>false</inherited>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId><artifactId>org.jacoco.agent</artifactId><version>${jacoco.version}</version>
+                      <classifier>runtime</classifier><destFileName>jacoco-agent.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${maven.multiModuleProjectDirectory}/.nokv-build</outputDirectory>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -478,12 +423,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Huge pages save page faults and TLB misses, which are expensive in virtual machines. -->
-      <id>linux</id>
-      <activation><os><name>linux</name></os></activation>
-      <properties><test.systemJvmArgs>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.systemJvmArgs></properties>
-    </profile>
-    <profile>
       <!-- What only tests need; the launcher builds without them. -->
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
@@ -496,7 +435,7 @@
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <!-- StaticAnalysisTest compiles each module's new files against this class path. -->
+                <!-- The test runner and the static analysis read this class path. -->
                 <id>test-class-path</id><phase>test-compile</phase><goals><goal>build-classpath</goal></goals>
                 <configuration><outputFile>${project.build.directory}/test.classpath</outputFile></configuration>
               </execution>

@@ -4,17 +4,19 @@
 help_of_own_commands() {
   print_lines <<'HELP'
 This script runs NoKV from the source tree. It finds JDK 25 or newer, rebuilds anything that is out of date, and runs
-the command. The first build takes a few minutes. `./nokv --help` lists the database commands.
+the command. The first build takes a minute or two. `./nokv --help` lists the database commands.
 
 Development commands:
-  test [--quick | --all] [--coverage] [--seed N] [TEST...] [ARGS]
-                       Builds the project, runs one of three test tiers, and lists the skipped tests with their reasons.
-                         --quick   unit tests only, without the format check
-                         (default) also the tests with clusters, processes and external tools; CI runs this tier
-                         --all     also the slow tests, and randomized tests at full length with new seeds
+  test [--quick | --system | --all] [--coverage] [--seed N] [TEST...] [ARGS]
+                       Builds the project, runs a test tier, and lists the skipped tests with their reasons.
+                         (default) the deterministic tests: units, models, simulations and SQL scripts
+                         --quick   the same without the tests that take several seconds
+                         --system  the tests in real time: servers, clusters, processes and external tools
+                         --all     both tiers and the static analysis, with the slow tests and new seeds
                        To run only some tests, name them: ./nokv test WalTest EngineModelTest#method. --seed replays
-                       a randomized test. --coverage writes a JaCoCo report for each module. Other arguments that
-                       start with - are passed to Maven.
+                       a randomized test. --coverage writes a JaCoCo report for each module. -pl selects modules,
+                       and -DNAME=VALUE sets a property for the tests. Other options are passed to Maven.
+  lint                 Checks the format, and runs Error Prone and NullAway.
   build                Builds anything that is missing or out of date.
   driver               Builds the JDBC driver as a single jar for tools such as DBeaver and Spark, and prints its path.
   package [--check] [--record]
@@ -40,6 +42,7 @@ HELP
 }
 
 is_ready() { is_built; }
+waits_for_startup_cache() { false; }
 
 make_ready() {
   build
@@ -61,7 +64,11 @@ find_maven() {
   export JAVA25_HOME=$java_home
   # Maven runs on the same JDK: the compiler then works inside of it instead of starting anew for each module.
   export JAVA_HOME=$java_home
-  export MAVEN_OPTS="${MAVEN_OPTS:-} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+  # A build ends before the optimizing compiler pays off, which would take more CPU time than all the rest.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}"
+  [[ $MAVEN_OPTS == *-XX:+Use*GC* ]] || MAVEN_OPTS="-XX:+UseParallelGC $MAVEN_OPTS"
+  [ ! -e /sys/kernel/mm/transparent_hugepage ] || MAVEN_OPTS="-XX:+UseTransparentHugePages -Xlog:pagesize=off $MAVEN_OPTS"
+  export MAVEN_OPTS="-Xms512m $MAVEN_OPTS --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 }
 
 run_maven() {
@@ -137,8 +144,8 @@ build() { # the modules to build, with those they need; is_done: what says that 
     return 0
   fi
   touch "$state/building"
-  if ! with_progress "building (the first time takes minutes)" "$state/build.log" \
-    run_maven -B package -Dmaven.test.skip=true -Ddriver.jar.skip=true -Dformatter.skip=true $profile -pl "$modules" -am; then
+  if ! with_progress "building" "$state/build.log" \
+    run_maven -B -T 1C package -Dmaven.test.skip=true -Ddriver.jar.skip=true -Dformatter.skip=true $profile -pl "$modules" -am; then
     grep -E '^\[ERROR\]' "$state/build.log" | head -n 25 >&2
     die 5 "the build failed; the full output is in $state/build.log"
   fi
@@ -190,118 +197,26 @@ build_shaded_jar() {
   mkdir -p "$state" || die 5 "cannot write to $state"
   lock_tree
   with_progress "building $1" "$state/$1.log" \
-    run_maven -B package -Dmaven.test.skip=true -Dformatter.skip=true "-D$2=false" -pl "$1" -am ||
+    run_maven -B -T 1C package -Dmaven.test.skip=true -Dformatter.skip=true "-D$2=false" -pl "$1" -am ||
     die 5 "the build failed; the full output is in $state/$1.log"
   exec 8>&-
 }
 
 # ---- Commands --------------------------------------------------------------------------------------------------
 
-# Adds the modules that have the test class $1 to `modules`; false when none has it.
-find_test() {
-  local file found=1
-  shopt -s globstar nullglob
-  for file in "$root"/{*,testing/*}/src/test/java/**/"$1.java"; do
-    file=${file#"$root"/}
-    modules=${modules:+$modules,}${file%%/src/*}
-    found=0
-  done
-  return $found
-}
-
-# Prints the failures of the last $1 seconds again, without JUnit's frames: much may stand between them and the end.
-repeat_failures() {
-  local report
-  find "$root"/{*,testing/*}/target/surefire-reports -name '*.txt' -mmin "-$(($1 / 60 + 1))" -exec grep -l '<<< ' {} + 2>/dev/null |
-    while IFS= read -r report; do
-      printf '\n'
-      sed -n '/<<< /,$p' "$report" | grep -vE '^[[:space:]]+at (org\.junit|org\.apache\.maven|java\.base/)'
-    done
-}
-
-# The test JVMs append their skips and durations to this file; see TestLog.
-test_log=$state/test-log.tsv
-
-list_skipped_tests() {
-  [ -s "$test_log" ] || return 0
-  awk -F '\t' '$1 == "skipped" { print $3 FS $2 }' "$test_log" | LC_ALL=C sort -u |
-    awk -F '\t' 'NR == 1 { print "" } $1 != reason { reason = $1; print "Skipped: " reason } { print "  " $2 }'
-}
-
-# Writes and lists the coverage reports of the modules $1 and of those that they need; of all modules if $1 is empty.
-report_coverage() {
-  rm -rf "$root"/{*,*/*}/target/site/jacoco
-  run_maven -B -q -Pcoverage -Dformatter.skip=true compile jacoco:report ${1:+-pl "$1" -am} &&
-    find "$root"/{nokv-*,sqlline}/target -path '*/site/jacoco/index.html' 2>/dev/null
-  [ -e "$root/nokv-base/target/site/jacoco/index.html" ]
-}
-
 own_command() {
   case ${1:-} in
     test)
       shift
-      find_java
-      find_maven
-      arguments=()
-      slow_too=(-Dtest.excludedGroups= -Dtest.timeout=1d)
-      tier=
-      coverage=
-      tests=
-      modules=
-      # Two modules at a time: the tests of one wait for elections and processes while those of the other compute.
-      threads=(-T 2)
-      while [ $# -gt 0 ]; do
-        case $1 in
-          --help | -h)
-            launcher_help
-            exit 0
-            ;;
-          --quick | --all)
-            [ "${tier:-$1}" = "$1" ] || die 2 "--quick and --all cannot be combined."
-            tier=$1
-            arguments+=("-Dtest.tier=${tier#--}")
-            ;;
-          --coverage)
-            coverage=yes
-            arguments+=(-Pcoverage)
-            ;;
-          --seed)
-            [ $# -gt 1 ] || die 2 "--seed requires a value: the seed that the failed test printed."
-            shift
-            arguments+=("-Dnokv.seed=$1" "${slow_too[@]}")
-            ;;
-          -T* | --threads*)
-            threads=()
-            arguments+=("$1")
-            ;;
-          [A-Z]*)
-            find_test "${1%%#*}" || die 2 "there is no test class ${1%%#*}."
-            tests=${tests:+$tests,}$1
-            [ "$1" = "${1%%#*}" ] || arguments+=("${slow_too[@]}")
-            ;;
-          *) arguments+=("$1") ;;
-        esac
-        shift
-      done
-      [ -z "$tests" ] || arguments+=(-pl "$modules" -am "-Dtest=$tests")
-      lock_tree
-      # A client that cannot be installed is reported by its test.
-      if [ "$tier" = --all ] && [[ -z $modules || $modules == *integration* || $modules == *hadoop* ]]; then
-        "$root/build-tools/install-test-clients" --all
-      fi
-      # The tests need both cores, and Maven's optimizing compiler would take more CPU time than all the rest of Maven.
-      MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m $MAVEN_OPTS"
-      [[ $MAVEN_OPTS == *-XX:+Use*GC* ]] || MAVEN_OPTS="-XX:+UseSerialGC $MAVEN_OPTS"
-      [ "$(uname -s)" != Linux ] || MAVEN_OPTS="-XX:+UseTransparentHugePages -Xlog:pagesize=off $MAVEN_OPTS"
-      [ ! -e "$test_log" ] || : >"$test_log"
-      [ -z "$coverage" ] || rm -f "$state/jacoco.exec"
-      started=$SECONDS
-      run_maven -B ${threads[@]+"${threads[@]}"} verify ${arguments[@]+"${arguments[@]}"}
-      code=$?
-      [ -z "$coverage" ] || report_coverage "$modules" || code=5
-      list_skipped_tests
-      [ "$code" -eq 0 ] || repeat_failures $((SECONDS - started))
-      exit "$code"
+      . "$root/build-tools/test.bash"
+      test_command "$@"
+      exit $?
+      ;;
+    lint)
+      [ $# -eq 1 ] || die 2 "lint takes no arguments."
+      . "$root/build-tools/test.bash"
+      lint_command
+      exit $?
       ;;
     docs-images)
       [ $# -eq 1 ] || die 2 "docs-images takes no arguments."
@@ -317,7 +232,7 @@ own_command() {
       find_java
       find_maven
       lock_tree
-      run_maven -q -B process-sources -Dformat.goal=format
+      run_maven -q -B process-sources -pl testing/format -Dformat.goal=format
       exit $?
       ;;
     driver)
@@ -336,7 +251,7 @@ own_command() {
     build)
       find_java
       is_ready || make_ready
-      prepare_fast_start
+      prepare_fast_start wait
       exit 0
       ;;
     benchmark)
@@ -355,7 +270,7 @@ own_command() {
       fi
       benchmarks_are_built || build nokv-cli,benchmark benchmarks_are_built
       read_class_path "$class_path_file"
-      prepare_fast_start
+      prepare_fast_start wait
       read_class_path "$benchmark_class_path_file"
       exec "$java_home/bin/java" ${collector:+"$collector"} "${jvm_options[@]}" -Xmx3g ${NOKV_JAVA_OPTS:-} \
         -Dnokv.launcher="$launcher" -cp "$class_path$file_systems" io.nokv.benchmark.Main "$@"

@@ -10,11 +10,6 @@
   <artifactId>nokv-examples</artifactId>
   <description>Runnable examples, one per audience.</description>
 
-  <properties>
-    <skipTests>${test.skipIntegration}</skipTests>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-lsm</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-server</artifactId></dependency>

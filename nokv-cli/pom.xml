@@ -10,10 +10,6 @@
   <artifactId>nokv-cli</artifactId>
   <description>The nokv command: subcommands, import, export and the MCP server.</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-server</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-gateways</artifactId></dependency>

@@ -24,7 +24,7 @@
         <executions>
           <execution>
             <id>fixtures</id><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/nokv/testing/**</include><include>META-INF/services/**</include></includes></configuration>
+            <configuration><includes><include>io/nokv/testing/**</include></includes></configuration>
           </execution>
         </executions>
       </plugin>

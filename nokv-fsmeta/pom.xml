@@ -10,12 +10,6 @@
   <artifactId>nokv-fsmeta</artifactId>
   <description>The namespace: records, primitives, and the gRPC service.</description>
 
-  <properties>
-    <test.forks>${test.waitingForks}</test.forks>
-    <!-- The tests of the PostgreSQL store mostly wait, so they start early and overlap with the others. -->
-    <test.order>reversealphabetical</test.order>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-kv</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId></dependency>

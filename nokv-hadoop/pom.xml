@@ -14,8 +14,6 @@
     <!-- Spark and Hadoop load the file system on Java 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <skipTests>${test.skipIntegration}</skipTests>
-    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
@@ -95,20 +93,6 @@
                   <file>${maven.multiModuleProjectDirectory}/build-tools/licenses/reactive-streams.txt</file>
                 </transformer>
               </transformers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- After package, because the slow tests need the shaded jar. -->
-            <id>default-test</id><phase>integration-test</phase>
-            <configuration>
-              <systemPropertyVariables>
-                <hadoop.jar>${project.build.directory}/${project.build.finalName}-all.jar</hadoop.jar>
-              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

@@ -94,25 +94,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration><excludes><exclude>**/DriverJarTest.java</exclude></excludes></configuration>
-          </execution>
-          <execution>
-            <!-- Needs the jar that package makes. -->
-            <id>driver-jar</id><phase>integration-test</phase><goals><goal>test</goal></goals>
-            <configuration>
-              <includes><include>**/DriverJarTest.java</include></includes>
-              <systemPropertyVariables>
-                <driver.jar>${project.build.directory}/${project.build.finalName}-all.jar</driver.jar>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
   <profiles>

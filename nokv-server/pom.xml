@@ -10,10 +10,6 @@
   <artifactId>nokv-server</artifactId>
   <description>The database as a whole: wiring, configuration, console, backup.</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-sql</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-cluster</artifactId></dependency>

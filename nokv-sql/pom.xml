@@ -11,7 +11,7 @@
   <description>SQL over the namespace: Calcite schema, planner, executor, Avatica endpoint.</description>
 
   <dependencies>
-    <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId></dependency>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-client</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId></dependency>
     <!-- Only for the SQL lexer, which the engine shares with the driver and the shell. -->
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-jdbc</artifactId></dependency>
@@ -57,16 +57,10 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <!-- With this driver the SQL tests also run on the PostgreSQL store. -->
-      <id>all</id>
-      <activation><property><name>test.tier</name><value>all</value></property></activation>
-      <dependencies>
-        <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -10,11 +10,6 @@
   <artifactId>nokv-sqlline</artifactId>
   <description>The interactive shell, on sqlline.</description>
 
-  <properties>
-    <skipTests>${test.skipIntegration}</skipTests>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-jdbc</artifactId></dependency>
     <dependency>

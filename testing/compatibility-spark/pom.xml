@@ -41,14 +41,16 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <!-- These tests run in two time zones, so the build runs them, also under ./nokv test -Dspark. -->
+        <configuration><skipTests>false</skipTests><excludedGroups>slow</excludedGroups></configuration>
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><argLine>${test.jvmArgs} ${spark.jvmArgs} -Duser.timezone=America/New_York</argLine></configuration>
+            <configuration><argLine>"@${maven.multiModuleProjectDirectory}/build-tools/test-jvm.options" ${spark.jvmArgs} -Duser.timezone=America/New_York</argLine></configuration>
           </execution>
           <execution>
             <id>half-an-hour-off</id><goals><goal>test</goal></goals>
-            <configuration><argLine>${test.jvmArgs} ${spark.jvmArgs} -Duser.timezone=Asia/Kolkata</argLine></configuration>
+            <configuration><argLine>"@${maven.multiModuleProjectDirectory}/build-tools/test-jvm.options" ${spark.jvmArgs} -Duser.timezone=Asia/Kolkata</argLine></configuration>
           </execution>
         </executions>
       </plugin>

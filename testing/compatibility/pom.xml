@@ -11,10 +11,6 @@
   <artifactId>nokv-compatibility</artifactId>
   <description>Libraries and tools that people bring, against a server. Tests only: nothing depends on this module.</description>
 
-  <properties>
-    <skipTests>${test.skipIntegration}</skipTests>
-  </properties>
-
   <build>
     <plugins>
       <plugin>

@@ -10,17 +10,12 @@
   </parent>
   <artifactId>nokv-format</artifactId>
   <packaging>pom</packaging>
-  <description>The format check of all Java sources. It is a module of its own so that no other module waits for it.</description>
+  <description>The format check of all Java sources. It is a module of its own so that it can run without a build.</description>
 
   <properties>
     <!-- validate fails on unformatted code; ./nokv format sets it to format. -->
     <format.goal>validate</format.goal>
   </properties>
-
-  <dependencies>
-    <!-- Only for the build order: after nokv-lsm the modules form a chain, which leaves Maven's second thread free. -->
-    <dependency><groupId>io.nokv</groupId><artifactId>nokv-lsm</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
-  </dependencies>
 
   <build>
     <plugins>

@@ -11,11 +11,6 @@
   <artifactId>nokv-gateway-tests</artifactId>
   <description>Tests of the S3 gateway and the FUSE file system, against servers and clusters.</description>
 
-  <properties>
-    <skipTests>${test.skipIntegration}</skipTests>
-    <test.forks>1</test.forks>
-  </properties>
-
   <build>
     <plugins>
       <plugin>

@@ -11,10 +11,6 @@
   <artifactId>nokv-integration-tests</artifactId>
   <description>Tests of whole servers, clusters, commands and the manual. Tests only.</description>
 
-  <properties>
-    <test.forks>${test.waitingForks}</test.forks>
-  </properties>
-
   <build>
     <plugins>
       <plugin>

@@ -16,9 +16,6 @@
     <maven.compiler.release/>
     <maven.compiler.source>25</maven.compiler.source>
     <maven.compiler.target>25</maven.compiler.target>
-    <!-- It runs beside testing/integration, which takes longer. -->
-    <test.forks>1</test.forks>
-    <test.heap>${test.simulatorHeap}</test.heap>
   </properties>
 
   <dependencies>

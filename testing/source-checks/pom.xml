@@ -11,36 +11,11 @@
   <artifactId>nokv-source-checks</artifactId>
   <description>Checks of the whole source tree: Error Prone, NullAway and package cycles. Tests only.</description>
 
-  <properties>
-    <skipTests>${test.skipIntegration}</skipTests>
-    <!-- StaticAnalysisTest compiles two source sets at a time. -->
-    <test.heap>2g</test.heap>
-  </properties>
-
   <build>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Error Prone uses the compiler's internals. -->
-          <argLine>
-            ${test.jvmArgs} ${test.systemJvmArgs} -XX:TieredStopAtLevel=1
-            --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
-            --add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
-            --add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED
-          </argLine>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -11,11 +11,6 @@
   <artifactId>nokv-system-tests</artifactId>
   <description>Tests beside a real PostgreSQL, and with stores as processes. Tests only.</description>
 
-  <properties>
-    <skipTests>${test.skipIntegration}</skipTests>
-    <test.forks>1</test.forks>
-  </properties>
-
   <build>
     <plugins>
       <plugin>

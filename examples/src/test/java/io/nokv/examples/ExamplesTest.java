@@ -13,6 +13,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -21,10 +22,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every example against a running server. */
+@Tag(Tier.SYSTEM)
 class ExamplesTest {
     private static final String MOUNT = "default";
 

@@ -2,15 +2,18 @@ package io.nokv.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three stores agree, and go on from there. */
+@Tag(Tier.SYSTEM)
 class ReplicatedCounterTest {
     @TempDir
     Path directory;

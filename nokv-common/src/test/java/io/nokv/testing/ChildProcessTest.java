@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the failures of a child process fail its test, and show its output. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ChildProcessTest {
     @TempDir
     Path directory;

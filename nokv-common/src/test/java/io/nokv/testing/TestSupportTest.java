@@ -2,23 +2,14 @@ package io.nokv.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.core.LauncherConfig;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
 import org.opentest4j.TestAbortedException;
 
+@Tag(Tier.SYSTEM)
 class TestSupportTest {
     @Test
     void awaitReturnsTheFirstAcceptedResult() {
@@ -39,40 +30,5 @@ class TestSupportTest {
         assertThrows(TestAbortedException.class, () -> Tools.require("psql", false, ""));
         assertThrows(TestAbortedException.class, () -> Tools.require("psql", false, "false"));
         Tools.require("psql", true, "true");
-    }
-
-    /** Input of the next test. Maven does not run nested classes by itself. */
-    static class SkippedMethod {
-        @Test
-        void needsPsql() {
-            Tools.require("psql", false, "");
-        }
-    }
-
-    /** Input of the next test. */
-    static class SkippedClass {
-        @BeforeAll
-        static void mount() {
-            assumeTrue(false, "may not\nmount");
-        }
-
-        @Test
-        void needsAMount() {
-            throw new AssertionError("the class is skipped");
-        }
-    }
-
-    @Test
-    void theLogListsSkippedMethodsAndClassesWithTheirReasons(@TempDir Path directory) throws IOException {
-        Path log = directory.resolve("log");
-        LauncherFactory.create(LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false).build())
-                .execute(LauncherDiscoveryRequestBuilder.request()
-                        .selectors(DiscoverySelectors.selectClass(SkippedMethod.class),
-                                DiscoverySelectors.selectClass(SkippedClass.class))
-                        .build(),
-                        new TestLog(log.toString()));
-        assertEquals(List.of("skipped\tSkippedClass\tmay not mount",
-                "skipped\tSkippedMethod#needsPsql\tpsql is not installed; run build-tools/install-test-tools"),
-                Files.readAllLines(log).stream().filter(line -> line.startsWith("skipped")).sorted().toList());
     }
 }

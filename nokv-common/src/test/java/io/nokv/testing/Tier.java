@@ -3,39 +3,55 @@ package io.nokv.testing;
 import org.opentest4j.TestAbortedException;
 
 /**
- * The test tiers. Tags select the tests of a tier: {@code ./nokv test --quick} runs the untagged ones, {@code ./nokv test} adds
- * {@link #INTEGRATION}, and {@code ./nokv test --all} adds {@link #SLOW}. {@link #size} sets the length of a random test.
+ * The tags that assign a test to a tier, and the sizes of random tests. An untagged test is in the default tier, which is deterministic;
+ * {@code TierRulesTest} rejects one that depends on real time.
  */
 public final class Tier {
-    /** Tag of tests that start processes, clusters or outside programs, or that take several seconds. */
+    /** Tag of deterministic tests that take several seconds. They start first, and {@code ./nokv test --quick} omits them. */
     public static final String INTEGRATION = "integration";
-    /** Tag of long searches and fault-injection runs. */
+    /** Tag of tests that open sockets, start processes, or wait in real time. */
+    public static final String SYSTEM = "system";
+    /** Tag of system tests that start a cluster. Only one of them runs at a time. */
+    public static final String CLUSTER = "cluster";
+    /** Tag of tests of which only some cases call {@link #requireSystem}. They run in the default tier without those, and whole in the system tier. */
+    public static final String SYSTEM_CASES = "system-cases";
+    /** Tag of long searches and fault-injection runs, which only {@code ./nokv test --all} runs. */
     public static final String SLOW = "slow";
+    /** Tag of the static analysis, which {@code ./nokv lint} runs. */
+    public static final String LINT = "lint";
 
     private static final String CURRENT = System.getProperty("nokv.tier", "default");
 
-    /** The end of a test that belongs to a longer tier. The summary does not list it as skipped. */
-    static final class NotInTierException extends TestAbortedException {
+    /** The end of a test that belongs to another tier. The summary does not list it as skipped. */
+    public static final class NotInTierException extends TestAbortedException {
         private static final long serialVersionUID = 1;
 
-        NotInTierException() {
+        private final boolean needsSystemTier;
+
+        public NotInTierException(boolean needsSystemTier) {
             super("not part of this test tier");
+            this.needsSystemTier = needsSystemTier;
+        }
+
+        /** Returns true if the system tier runs the test, and false if only {@code --all} does. */
+        public boolean needsSystemTier() {
+            return needsSystemTier;
         }
     }
 
     private Tier() {}
 
-    /** Has the effect of the tag {@link #INTEGRATION} on the current test. It is for one argument of a parameterized test, which cannot be tagged. */
-    public static void requireIntegration() {
-        if (CURRENT.equals("quick")) {
-            throw new NotInTierException();
+    /** Ends the current test in the deterministic tiers. It is for one case of a parameterized test, which cannot be tagged. */
+    public static void requireSystem() {
+        if (Boolean.getBoolean("nokv.deterministic")) {
+            throw new NotInTierException(true);
         }
     }
 
     /** Ends the current test unless it runs with {@code --all}. */
     public static void requireAll() {
         if (!CURRENT.equals("all")) {
-            throw new NotInTierException();
+            throw new NotInTierException(false);
         }
     }
 

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +70,7 @@ class BlobCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theTrashSnapshotsHoldsAndUploadsCountAsReferences() throws IOException {
         Namespace namespace = files.namespace();
         Path trashed = blobOf(createFile(files, "/removed/trashed", new byte[10]));

@@ -18,6 +18,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +71,7 @@ class BlobDirectoryTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void bytesStayWhileASnapshotOrTheTrashHasThemAndAreDeletedAfterwards() throws IOException {
         Namespace namespace = files.namespace();
         long trashed = createFile(files, "/bucket/object", "trashed".getBytes(UTF_8));
@@ -91,6 +94,7 @@ class BlobDirectoryTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void closingAContentReleasesItUnlessItsCommitHasSucceeded() throws IOException {
         long inode;
         abandonBlob();
@@ -145,6 +149,7 @@ class BlobDirectoryTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void filesOfTheSecondReleaseAreReadInPlaceAndConvertedAtTheStart() throws IOException {
         Namespace namespace = files.namespace();
         Path mounted = Files.createDirectories(

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locations in a directory, and in a small S3 service on the loopback interface that has no versions. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LocationsTest {
     private static ContentDatabase database;
 

@@ -36,7 +36,7 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
 /** A blob store and pinned locations in MinIO. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class MinioContentsTest {
     private static Minio minio;
     private static ContentDatabase database;

@@ -227,8 +227,8 @@ class ReadWriteTest {
     }
 
     @ParameterizedTest
-    @Tag(Tier.INTEGRATION)
     @ValueSource(ints = {8, 32})
+    @Tag(Tier.SYSTEM)
     void aFileThatIsOverwrittenInPiecesKeepsLessThanTwiceItsSize(int pieces) throws IOException {
         int size = 1 << 20;
         byte[] model = bytes(0, size);
@@ -259,7 +259,7 @@ class ReadWriteTest {
     }
 
     @Test
-    @Tag(Tier.INTEGRATION)
+    @Tag(Tier.SYSTEM)
     void eachSyncIsVisibleAndManyAreMergedAfterTheClose() throws IOException {
         long inode = createFile(files, "/log", MountContents.EMPTY);
         try (FileAppender out = files.append(inode)) {
@@ -291,6 +291,7 @@ class ReadWriteTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void anAbortedStreamLeavesNoBlobsAndAFailedOneStaysFailed() throws IOException {
         long inode = createFile(files, "/file", MountContents.EMPTY);
         FileAppender aborted = files.append(inode);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a job survives the same rejections as a gateway. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class BusyServerTest {
     @Test
     void aListingIsRetriedWhileTheServerIsOverloaded() throws IOException {

@@ -53,6 +53,7 @@ import org.opentest4j.TestAbortedException;
  * Hadoop's own tests of {@code FileSystem} and {@code FileContext}. A test that Hadoop skips fails here. The suites of capabilities that NoKV does not
  * declare are left out: batched deletes, concat, ETags, path handles, multipart uploads, leases, safe mode, stream statistics and symlinks.
  */
+@Tag(Tier.SYSTEM)
 @ExtendWith(HadoopContractTest.NoSkips.class)
 class HadoopContractTest {
     /** The suites log each step. A logger without a reference would lose its level. */

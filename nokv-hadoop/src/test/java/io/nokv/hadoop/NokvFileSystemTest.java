@@ -18,6 +18,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.CuttingProxy;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,11 +57,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The behaviour that Hadoop's contract tests do not cover. Each test has its own mount. */
+@Tag(Tier.SYSTEM)
 class NokvFileSystemTest {
     private static TestDatabase database;
     private static int mounts;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The driver in one file, alone in a class loader, against a server that speaks unmoved Avatica. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class DriverJarTest {
     private static final Path JAR = Path.of(System.getProperty("driver.jar", "missing"));
     private static final int JAVA_17 = 61;

@@ -22,14 +22,17 @@ import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nobody sees what a power loss can take back, and nobody waits for the disk to read. */
+@Tag(Tier.SYSTEM)
 class DurabilityTest {
     /** A disk whose syncs wait while it is held, or fail. */
     private static final class HeldDisk extends DelegatingVfs {

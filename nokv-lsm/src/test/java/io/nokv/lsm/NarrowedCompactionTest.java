@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SYSTEM)
 class NarrowedCompactionTest {
     private static final int FLUSHES = 48;
     private static final int ROWS = 100;

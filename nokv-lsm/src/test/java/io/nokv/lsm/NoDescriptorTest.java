@@ -18,15 +18,18 @@ import io.nokv.base.vfs.VfsFile;
 import io.nokv.lsm.event.EngineEvent;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A process without a free file descriptor: the engine rejects writes, loses nothing, and continues when the shortage has passed. */
+@Tag(Tier.SYSTEM)
 class NoDescriptorTest {
     /** A file system on which opening the files whose path contains {@link #affected} finds no descriptor. */
     private static final class ShortVfs extends ForwardingVfs {

@@ -13,12 +13,14 @@ import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Tier;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +70,7 @@ class DataDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nokv 99\n", "nokv 99 node\n"})
+    @Tag(Tier.CLUSTER)
     void aClusterNodeRejectsAnUnknownFormatAndChangesNothing(String format) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         Path marker = Files.writeString(data.resolve("nokv.format"), format);

@@ -44,11 +44,13 @@ import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A coordinator over a plain engine. Its clock moves only when a test moves it. */
@@ -142,6 +144,7 @@ class CoordinatorTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theNextTenureHasTheRoutesButTrustsOnlyLeadersThatReport() {
         send(beat(1, true, -1, LEFT));
         send(beat(2, true, -1, RIGHT));
@@ -179,6 +182,7 @@ class CoordinatorTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aNodeGetsTheMembersOnlyWhenTheyHaveChanged() {
         Await.until("the root's route to be stored", () -> !RouteFacts.load(log.checkpoint()).all().isEmpty());
         HeartbeatReply.Update first = send(beat(2, true, -1)).update();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cookie means the same place to a gateway that has never seen it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ListingCookiesTest {
     private final NamespaceUnderTest fs = TestStore.KV.namespace();
     private final Served served = new Served(fs.namespace());

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client says when answers, connections or servers are lost: never twice, never a guess. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LossTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
 

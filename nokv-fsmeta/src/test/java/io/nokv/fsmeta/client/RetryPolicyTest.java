@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the retry policies against a server that rejects the first attempts of a call. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class RetryPolicyTest {
     private static final List<Mutation> STEPS = List
             .of(new Mutation.Unlink("default", Namespace.ROOT_INODE, FileName.of("f")));

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real namespace answers a client as it answers an embedded program. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SameAnswersTest extends ClientCases {
     private static final int OPERATIONS = Tier.size(600, 3_000);
 

@@ -17,13 +17,16 @@ import io.nokv.fsmeta.grpc.Gate;
 import io.nokv.fsmeta.grpc.ListWatch;
 import io.nokv.fsmeta.grpc.RecordingNamespace;
 import io.nokv.fsmeta.grpc.Served;
+import io.nokv.testing.Tier;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watch over the network: in order, resumable, and never quietly incomplete. */
+@Tag(Tier.SYSTEM)
 class StreamWatchTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
     private final Queue<ListWatch> subscriptions = new ConcurrentLinkedQueue<>();

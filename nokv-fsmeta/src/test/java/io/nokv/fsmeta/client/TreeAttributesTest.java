@@ -12,13 +12,16 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.grpc.Served;
+import io.nokv.testing.Tier;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recursive changes of attributes, which the client makes page by page. */
+@Tag(Tier.SYSTEM)
 class TreeAttributesTest {
     private final NamespaceUnderTest fs = NamespaceUnderTest.open();
     private final Served served = new Served(fs.namespace());

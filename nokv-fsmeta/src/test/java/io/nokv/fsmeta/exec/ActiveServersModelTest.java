@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * the database in the middle of its changes: its connections are cut, as by a kill, or stay open with their locks, as by a freeze.
  * {@code -Dnokv.runs=N} sets the number of runs.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ActiveServersModelTest {
     private static final int SERVERS = 3;
 

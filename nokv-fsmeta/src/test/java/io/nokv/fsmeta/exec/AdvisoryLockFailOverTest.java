@@ -12,12 +12,15 @@ import io.nokv.fsmeta.api.AdvisoryLocks;
 import io.nokv.fsmeta.api.RowLockRequest.Outcome;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Advisory locks while nodes are cut off and the lock table moves. Node 0 leads at first, and node 1 holds the lock. */
+@Tag(Tier.SYSTEM)
 class AdvisoryLockFailOverTest {
     private static final long GRACE_MILLIS = 2_000;
     private static final long LEASE_MILLIS = 6_000;

@@ -33,6 +33,7 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MachineVfs;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Random;
@@ -43,6 +44,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes that are answered before they are durable: who sees them, what a crash leaves of them, and what their client hears. */
@@ -137,6 +139,7 @@ class AsynchronousCommitsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aTransactionThatHasReadUnsyncedCommitsEndsOnlyWhenTheyAreDurable() {
         warmUp(ROOT);
         disk.hold();
@@ -154,6 +157,7 @@ class AsynchronousCommitsTest {
 
     /** Batch reads over gRPC use this version for all their pieces. */
     @Test
+    @Tag(Tier.SYSTEM)
     void theReadVersionOfTheClientIncludesItsChanges() {
         warmUp(ROOT);
         CallContext context = CallContext.PLAIN.withAsyncLeader(namespace.sync(MOUNT, 0, 0));
@@ -171,6 +175,7 @@ class AsynchronousCommitsTest {
 
     /** The caller neither calls sync nor passes the token. */
     @Test
+    @Tag(Tier.SYSTEM)
     void aSnapshotIncludesEveryAcknowledgedChange() {
         warmUp(ROOT);
         disk.hold();
@@ -228,6 +233,7 @@ class AsynchronousCommitsTest {
 
     /** Sync reports no loss to such a user, so none must be possible. */
     @Test
+    @Tag(Tier.SYSTEM)
     void theChangeOfAUserWithADirectoryGrantIsDurableDespiteAToken() {
         long home = namespace.apply(makeDirectory("home"), null).entry().inode();
         namespace.registerMount("own");

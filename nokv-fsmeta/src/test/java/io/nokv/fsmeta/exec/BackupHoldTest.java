@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,9 +35,10 @@ class BackupHoldTest {
 
     @ParameterizedTest
     @CsvSource({"KV,1", "KV,3", "POSTGRES,1"})
+    @Tag(Tier.SYSTEM_CASES)
     void itKeepsItsHistoryAndNothingEarlierOrLater(TestStore store, int nodes) {
         if (store == TestStore.POSTGRES) {
-            Tier.requireIntegration();
+            Tier.requireSystem();
         }
         try (ContentFixture t = new ContentFixture(store, nodes)) {
             BlobId earlier = newFile(t, "earlier");

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,13 +49,14 @@ class BlobReleaseTest {
 
     private static ContentFixture open(TestStore store, int nodes) {
         if (store == TestStore.POSTGRES) {
-            Tier.requireIntegration();
+            Tier.requireSystem();
         }
         return new ContentFixture(store, nodes);
     }
 
     @ParameterizedTest
     @CsvSource({"KV,1", "KV,3", "POSTGRES,1"})
+    @Tag(Tier.SYSTEM_CASES)
     void everyEndOfAnInodeReleasesItsBlobsAfterTheRetention(TestStore store, int nodes) {
         try (ContentFixture t = open(store, nodes)) {
             List<BlobId> blobs = t.contents().beginUploads(MOUNT, ROOT, 6, 0).blobs();
@@ -117,6 +119,7 @@ class BlobReleaseTest {
 
     @ParameterizedTest
     @CsvSource({"KV,1", "KV,3", "POSTGRES,1"})
+    @Tag(Tier.SYSTEM_CASES)
     void aSnapshotKeepsOnlyTheBlobsOfItsOwnVersion(TestStore store, int nodes) {
         try (ContentFixture t = open(store, nodes)) {
             BlobId old = t.upload();

@@ -158,6 +158,7 @@ final class ColumnIndexesTest {
     /** The check after the test compares the index with the rows. */
     @ParameterizedTest
     @CsvSource({"KV, NAME", "KV, SIZE", "KV, MTIME", "POSTGRES, NAME"})
+    @Tag(Tier.SYSTEM_CASES)
     void changesBetweenTheScanAndTheWritesOfABuildLeaveNoStaleEntry(TestStore store, IndexedColumn column) {
         NamespaceUnderTest other = open(store);
         fs.close();

@@ -55,6 +55,7 @@ class ConcurrentModelTest {
 
     @ParameterizedTest
     @EnumSource(TestStore.class)
+    @Tag(Tier.SYSTEM_CASES)
     void historiesOfAllPrimitivesAreLinearizable(TestStore store) throws Exception {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizable", entropy -> {
             Set<String> seen = ConcurrentHashMap.newKeySet();

@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,6 +90,7 @@ class ConsumersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SYSTEM)
     void eachChangeHasExactlyOneResult(Deployment deployment) throws Exception {
         int files = Tier.size(80, 2_000);
         Replay.run(ConsumersTest.class, "eachChangeHasExactlyOneResult", entropy -> {
@@ -159,6 +161,7 @@ class ConsumersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void thePositionIsTheOldestUnfinishedChange() {
         try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
             long in = consume(fs, 0);
@@ -187,6 +190,7 @@ class ConsumersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aTransactionThatMissedAFinishCannotCommitAfterItsClaimIsDeleted() {
         try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
             fs.file(consume(fs, 0), "a");
@@ -217,6 +221,7 @@ class ConsumersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void onlyAConsumerWithALostChangeExpires() {
         try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
             long in = consume(fs, 1_000);
@@ -242,6 +247,7 @@ class ConsumersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theLagIncludesTheCommitsThatAStalledJournalLacks() {
         try (NamespaceUnderTest fs = NamespaceUnderTest.spread(TestStore.KV::open, 2)) {
             long in = consume(fs, 0);

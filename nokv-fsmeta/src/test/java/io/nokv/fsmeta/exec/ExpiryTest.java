@@ -14,10 +14,13 @@ import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.SpreadStore;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A wrong clock does not shorten the lifetime of trash, snapshots or upload leases. */
+@Tag(Tier.SYSTEM)
 class ExpiryTest {
     private static final long HOUR = 3_600_000;
     private static final long DAY = 24 * HOUR;

@@ -28,6 +28,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.TotalsOptions;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -114,6 +116,7 @@ class ImplicitParentsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SYSTEM_CASES)
     void allWorkersCommitAndWatchesSeeEachEntryCreatedOnce(Deployment deployment) throws Exception {
         fs = deployment.open();
         int inodes = 2 + 2 + 2 * WORKERS;

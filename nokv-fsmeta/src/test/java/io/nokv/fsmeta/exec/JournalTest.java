@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -133,6 +134,7 @@ class JournalTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SYSTEM_CASES)
     void theJournalReplaysToTheTree(Deployment deployment) throws Exception {
         Replay.run(JournalTest.class, "theJournalReplaysToTheTree", entropy -> {
             Random random = new Random(entropy.nextLong());
@@ -243,6 +245,7 @@ class JournalTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KV", "POSTGRES"})
+    @Tag(Tier.SYSTEM_CASES)
     void garbageCollectionSparesWhatIsNotResolved(TestStore store) {
         // A namespace that is only looked at does no background work.
         try (NamespaceUnderTest fs = journaled(store.namespace())) {
@@ -317,6 +320,7 @@ class JournalTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theJournalOfARetiredMountHoldsNoOldVersions() {
         try (NamespaceUnderTest fs = journaled(TestStore.KV.namespace())) {
             fs.file(ROOT, "f");
@@ -391,6 +395,7 @@ class JournalTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theOldestChangesAreDeletedBySizeAndByAge() {
         try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
             Journals journals = fs.namespace().journals();
@@ -413,6 +418,7 @@ class JournalTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDroppedJournalAndThatOfAPurgedMountLeaveNothing() {
         try (NamespaceUnderTest fs = journaled(TestStore.KV.namespace())) {
             Journals journals = fs.namespace().journals();

@@ -20,13 +20,16 @@ import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.base.codec.CounterRecord.Delta;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.testing.Tier;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Limits of users and groups, as quotactl(2) has them, and counting again what is used. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 class OwnerQuotasTest {

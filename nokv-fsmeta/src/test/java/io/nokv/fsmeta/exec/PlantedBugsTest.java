@@ -11,9 +11,11 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.fsck.Finding;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each planted bug, and each meeting of two changes that brings it out: with the bug the check of all rows finds it,
  * without it the same meeting leaves everything whole.
  */
+@Tag(Tier.SYSTEM_CASES)
 class PlantedBugsTest {
     private MeanwhileRunner meanwhile;
 

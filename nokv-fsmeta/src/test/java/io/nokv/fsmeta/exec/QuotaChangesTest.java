@@ -20,10 +20,12 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -94,6 +96,7 @@ class QuotaChangesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SYSTEM_CASES)
     void transactionsSurviveChangesThatDoNotConcernThem(Deployment deployment) {
         open(deployment);
         long unused = fs.mkdir(ROOT, "unused");
@@ -119,6 +122,7 @@ class QuotaChangesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SYSTEM_CASES)
     void theCommitEnforcesAChangedLimit(Deployment deployment) {
         open(deployment);
         String cause = "quota below directory " + limited + ": its limit was lowered";
@@ -177,6 +181,7 @@ class QuotaChangesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SYSTEM_CASES)
     void allTransactionsCommitWhileQuotasKeepChanging(Deployment deployment) throws Exception {
         open(deployment);
         fs.mkdir(ROOT, "tree");

@@ -16,13 +16,16 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.testing.Tier;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Limits and exact usage of directories and everything below. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 class QuotasTest {

@@ -78,6 +78,7 @@ class RandomOperationsTest {
 
     @ParameterizedTest
     @EnumSource(TestStore.class)
+    @Tag(Tier.SYSTEM_CASES)
     void theNamespaceDoesWhatAPlainFileSystemDoes(TestStore store) throws Exception {
         Replay.run(getClass(), "theNamespaceDoesWhatAPlainFileSystemDoes", entropy -> {
             // About half of the transactions spill and commit in stages.

@@ -46,6 +46,7 @@ class RandomTotalsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void onPostgres() throws Exception {
         run("onPostgres", STEPS / 6, NamespaceUnderTest.open(TestStore.POSTGRES::open, OPTIONS));
     }

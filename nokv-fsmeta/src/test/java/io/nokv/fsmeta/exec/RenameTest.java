@@ -17,14 +17,17 @@ import io.nokv.fsmeta.api.Mutation.RenameMode;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rename as POSIX and Linux have it, as a table and in stories. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 class RenameTest {

@@ -239,6 +239,7 @@ class RestoreQuotaTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aReservationHoldsOnOtherNodesAndOutlivesItsOwner() {
         fs.close();
         fs = NamespaceUnderTest.spread(TestStore.KV::open, 2);

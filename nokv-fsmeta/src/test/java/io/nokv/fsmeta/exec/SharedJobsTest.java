@@ -13,6 +13,7 @@ import io.nokv.fsmeta.exec.mount.StoredJobLeases;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader of a mount does the background work that any node causes, and takes over only the jobs whose node has stopped. */
@@ -72,6 +74,7 @@ class SharedJobsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aCloneWhoseLeaseHasExpiredIsRolledBack() {
         long top = tree();
         assertEquals(Reason.NOT_FOUND, NamespaceUnderTest.refusal(
@@ -122,6 +125,7 @@ class SharedJobsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theLeaderFinishesAStalledRestoreAndItsFirstOwnerChangesNothingMore() {
         long top = tree();
         AtomicInteger finished = new AtomicInteger();

@@ -18,11 +18,13 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions, open files and locks work on whichever node is called, and while the leadership moves. */
@@ -153,6 +155,7 @@ class SharedSessionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aCloseOnAnotherNodeWakesTheWaiter() {
         long file = nodes.file(0, ROOT, "f");
         long holder = session(1, file);
@@ -166,6 +169,7 @@ class SharedSessionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDeadlockBetweenClientsOfDifferentNodesIsDetectedByANewLeader() {
         long a = nodes.file(0, ROOT, "a");
         long b = nodes.file(0, ROOT, "b");

@@ -13,12 +13,14 @@ import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watch on one node receives the commits of all nodes, once and in order. */
@@ -127,6 +129,7 @@ class SharedWatchesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aLongOutageIsReportedAndTheWatchContinuesAfterIt() {
         try (Namespace.Watch plain = nodes.node(1).watch(MOUNT, ROOT, 0, 100);
                 Namespace.Watch recursive = nodes.node(1).watchSubtree(MOUNT, ROOT, 0)) {

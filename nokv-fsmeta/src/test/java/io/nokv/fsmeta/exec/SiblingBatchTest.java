@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consecutive changes in one directory are applied together, with the same outcome as one by one. */
@@ -44,6 +45,7 @@ class SiblingBatchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void randomChangesHaveTheSameOutcomeTogetherAsOneByOne() {
         TestSeed.check(getClass(), random -> {
             for (int round = Tier.size(2, 100); round > 0; round--) {

@@ -14,10 +14,12 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +49,7 @@ class SnapshotSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag(Tier.SYSTEM)
     void theFirstSnapshotsOfTheLastPeriodsAreKeptAndForeignOnesAreNeverRetired(int nodes) {
         try (ContentFixture c = new ContentFixture(TestStore.KV, nodes)) {
             NamespaceUnderTest fs = c.fs;
@@ -75,6 +78,7 @@ class SnapshotSchedulesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aSchedulePausesWithoutItsDirectoryOrItsOwnersRights() {
         try (ContentFixture c = new ContentFixture()) {
             NamespaceUnderTest fs = c.fs;

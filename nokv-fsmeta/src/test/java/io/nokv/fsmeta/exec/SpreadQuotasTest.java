@@ -27,12 +27,14 @@ import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -259,6 +261,7 @@ class SpreadQuotasTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theCountersOfMergedRegionsAndRemovedQuotasAreDeleted() {
         fs.namespace().setQuota(MOUNT, q, 100, 0);
         giveAllRegionsAnAllowance();

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Copies of trees. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 @Tag(Tier.INTEGRATION)

@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.txn.SeededEntropy;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,11 +33,13 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Trees set back to what they were. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 class SubtreeRestoreTest {

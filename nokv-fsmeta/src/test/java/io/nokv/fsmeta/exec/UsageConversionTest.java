@@ -25,13 +25,16 @@ import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Mounts whose usage an earlier release kept in memory get counters. */
+@Tag(Tier.SYSTEM)
 class UsageConversionTest {
     private static final long OWNER = QuotaScope.ofUser(0);
 

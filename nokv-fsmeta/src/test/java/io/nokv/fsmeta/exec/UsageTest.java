@@ -22,9 +22,11 @@ import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -209,6 +211,7 @@ class UsageTest {
 
     /** The limits of a new quota hold when it has been counted; a crash before that is made good at the next opening. */
     @Test
+    @Tag(Tier.SYSTEM)
     void anInterruptedCountDoesNotPreventAStartOnAFullDisk() {
         fs.file(d, "f", 50);
         store.whileCounting = () -> {

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Indexes over extended attributes: built beside changes, finished by whoever comes next, and always what the attributes are. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 @Tag(Tier.INTEGRATION)

@@ -30,13 +30,16 @@ import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactStep;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is no request never reaches the namespace; what goes wrong inside says nothing of the server's insides. */
+@Tag(Tier.SYSTEM)
 class BadInputTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
     private final Served served = new Served(namespace);

@@ -106,7 +106,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Each RPC reaches the namespace with its arguments and brings back its answer, and its refusal, both ways of calling. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class EveryRpcTest {
     private static final RequestId ID = new RequestId(-5, 77);
 

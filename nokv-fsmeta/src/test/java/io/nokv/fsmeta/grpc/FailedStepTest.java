@@ -19,7 +19,9 @@ import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.proto.fsmeta.v1.GetAttrRequest;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactStep;
+import io.nokv.testing.Tier;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +37,7 @@ class FailedStepTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag(Tier.SYSTEM)
     void theClientReceivesTheStepAndTheSameMessage(boolean pipelined) {
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(); Served served = new Served(fs.namespace())) {
             NamespaceException local = assertThrows(NamespaceException.class,
@@ -48,6 +51,7 @@ class FailedStepTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theStepIsAFieldOfBothProtocols() throws InterruptedException {
         TransactStep missing = TransactStep.newBuilder()
                 .setGetAttr(GetAttrRequest.newBuilder().setMount(NamespaceUnderTest.MOUNT).setInode(999)).build();

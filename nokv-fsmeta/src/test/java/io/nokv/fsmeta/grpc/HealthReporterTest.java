@@ -13,13 +13,16 @@ import io.grpc.health.v1.HealthGrpc;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
+import io.nokv.testing.Tier;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SYSTEM)
 class HealthReporterTest {
     @Test
     void checkAndWatchFollowReadiness() {

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every limit of requests at one less, at it, and at one more. Limits of pages and batches are in PagesTest. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LimitsTest {
     private static final Mount ANSWER = new Mount("m", ROOT, 1, Mount.State.ACTIVE, 1, 0);
 

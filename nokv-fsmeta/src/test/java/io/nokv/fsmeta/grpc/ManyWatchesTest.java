@@ -22,6 +22,7 @@ import io.nokv.proto.fsmeta.v1.WatchRequest;
 import io.nokv.proto.fsmeta.v1.WatchResponse;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeResponse;
+import io.nokv.testing.Tier;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +31,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any number of watches on one call. */
+@Tag(Tier.SYSTEM)
 class ManyWatchesTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
     /** By directory. */

@@ -22,6 +22,7 @@ import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
 import io.nokv.proto.fsmeta.v1.BatchReadDirResponse;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,9 +31,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pages and batches: limits at their edges, and long answers cut without losing, repeating or mixing anything. */
+@Tag(Tier.SYSTEM)
 class PagesTest {
     private static final long LATEST = 500;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls of many threads over one stream: each gets its own answer, whatever the order. */
+@Tag(Tier.SYSTEM)
 class PipelineTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
     private final Served served = new Served(namespace);
@@ -46,7 +47,6 @@ class PipelineTest {
     }
 
     @Test
-    @Tag(Tier.INTEGRATION)
     void manyThreadsEachGetTheirOwnAnswers() throws Exception {
         long seed = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", System.nanoTime()));
         namespace.answer(call -> switch (call.method()) {

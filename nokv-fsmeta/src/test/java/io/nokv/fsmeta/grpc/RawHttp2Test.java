@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,12 +14,14 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A client that writes HTTP/2 frames by hand and keeps to no limit: what the server announces it must also enforce
  * (CVE-2026-47244), and a peer that opens and resets streams without end loses its connection (CVE-2023-44487).
  */
+@Tag(Tier.SYSTEM)
 class RawHttp2Test {
     private static final int HEADERS = 1;
     private static final int RST_STREAM = 3;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client never receives RESOURCE_EXHAUSTED for a committed change. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ResponseLimitTest {
     /** The number of lookups of the longest symlink whose results exceed 4 MiB. */
     private static final int TOO_MANY = 1_100;

@@ -23,6 +23,7 @@ import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import io.nokv.proto.fsmeta.v1.GetReadVersionRequest;
 import io.nokv.proto.fsmeta.v1.PipelineRequest;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -30,9 +31,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a server ends, and the services beside its own. */
+@Tag(Tier.SYSTEM)
 class ShutdownTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
 

@@ -32,7 +32,6 @@ import java.util.stream.Stream;
  * and started again.
  */
 public final class InstalledPostgres implements AutoCloseable {
-    private static final String DRIVER = "org.postgresql.Driver";
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static final String EMPTY_STORE = """
             DELETE FROM nokv.rows; DELETE FROM nokv.past; DELETE FROM nokv.leftovers; DELETE FROM nokv.changes;
@@ -74,6 +73,7 @@ public final class InstalledPostgres implements AutoCloseable {
 
     /** The one that tests share; ends the test that asks as skipped, and says why, when the machine has none. */
     public static synchronized InstalledPostgres shared() {
+        Tier.requireSystem();
         if (shared == null) {
             shared = own();
         }
@@ -82,25 +82,13 @@ public final class InstalledPostgres implements AutoCloseable {
 
     /** As {@link #shared}, for a test that stops it. */
     public static synchronized InstalledPostgres own() {
-        Tier.requireIntegration();
+        Tier.requireSystem();
         Path binaries = binaries();
         Tools.require("the PostgreSQL server", binaries != null);
-        if (!hasDriver()) {
-            Tier.requireAll();
-        }
         try {
             return new InstalledPostgres(binaries, null);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static boolean hasDriver() {
-        try {
-            Class.forName(DRIVER);
-            return true;
-        } catch (ClassNotFoundException e) {
-            return false;
         }
     }
 

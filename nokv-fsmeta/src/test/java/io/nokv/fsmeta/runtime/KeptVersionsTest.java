@@ -38,10 +38,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each store keeps the rows that its held versions show and no others, across garbage collection and restarts. */
+@Tag(Tier.SYSTEM)
 class KeptVersionsTest {
     private static final int KEYS = 8;
     private static final long RETENTION_MILLIS = KvOptions.defaults().retentionMillis();
@@ -73,7 +75,7 @@ class KeptVersionsTest {
     private void begin(Store kind) {
         store = kind;
         if (kind != Store.ENGINE) {
-            Tier.requireIntegration();
+            Tier.requireSystem();
             postgres = new SharedStores(kind == Store.ACTIVE_SERVERS ? 1 : 0, clock);
         }
         open();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The database fails in the middle of a call of the namespace, which keeps running afterwards. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class NamespaceOnFailingPostgresTest {
     private final InstalledPostgres postgres = InstalledPostgres.shared();
     private final PostgresRelay relay = new PostgresRelay(postgres.port());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store behind PgBouncer with transaction pooling. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PgBouncerTest {
     private final InstalledPostgres postgres = InstalledPostgres.shared();
 

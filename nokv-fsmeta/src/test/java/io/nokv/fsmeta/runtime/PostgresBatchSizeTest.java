@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests stay below the size limits of the database, and an oversized transaction fails alone. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresBatchSizeTest {
     private static final int MIB = 1 << 20;
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Injects the errors of PostgreSQL and CockroachDB at every point of the store's conversation; with {@code --all} every one of them. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresErrorsTest {
     private final RelayedStore store = new RelayedStore(InstalledPostgres.shared(), true);
     private int names;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The backup of a PostgreSQL store shows the same rows as the store, at every readable version. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class PostgresExportTest {
     private static final byte[] COUNTER = {'c'};
 

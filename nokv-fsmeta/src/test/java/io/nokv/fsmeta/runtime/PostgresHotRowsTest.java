@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys that are written often in the PostgreSQL store: their history is exact, and their cost does not grow with it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresHotRowsTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
     private static final List<CounterRecord.Delta> INCREMENT = List.of(CounterRecord.Delta.add(0, 1));

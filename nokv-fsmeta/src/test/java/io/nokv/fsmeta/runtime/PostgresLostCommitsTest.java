@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The database goes back to an earlier state while the store is open and its connections stay intact. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresLostCommitsTest {
     static final List<String> TABLES = List.of("store", "rows", "past", "leftovers", "changes", "openings");
 

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of the store when PostgreSQL dies, is away, or serves somebody else. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresOutageTest {
     private static final byte[] COUNTER = bytes("counter");
 

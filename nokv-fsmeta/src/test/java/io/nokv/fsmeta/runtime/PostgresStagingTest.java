@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A large transaction of one active server, as another sees it. It replaces a, deletes b, creates c and checks d. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresStagingTest {
     private static final String BEFORE = "[a=old, b=old, d=old]";
     private static final String AFTER = "[a=new, c=new, d=old]";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store in a PostgreSQL database, behind a relay that fails some statements with errors that must be retried. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresTxnRunnerTest implements TxnRunnerConformance {
     private static final long CACHE_BYTES = 1 << 20;
     private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", new Random().nextLong()));

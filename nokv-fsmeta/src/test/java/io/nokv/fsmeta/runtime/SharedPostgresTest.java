@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three active servers on one database: their commits, reads and leases, with requests held or failed at chosen points. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SharedPostgresTest {
     private static final long TOPIC = 7;
 

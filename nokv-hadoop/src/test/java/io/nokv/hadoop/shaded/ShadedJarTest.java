@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contents of {@code nokv-hadoop-VERSION-all.jar}. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ShadedJarTest {
     private static final int JAVA_17 = 61;
     private static final String SHADED = "io/nokv/hadoop/shaded/";

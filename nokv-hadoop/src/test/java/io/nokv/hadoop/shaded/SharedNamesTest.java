@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * FUSE, Python, S3 and Hadoop take turns on four names, without pauses. Each result must be that of a {@link NameModel}, so a call acts on what its name
  * means now, and reads what the previous writer has closed. {@code -Dnokv.seconds=N} continues for N seconds, on three nodes instead of one.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class SharedNamesTest {
     private static final long SECONDS = Long.getLong("nokv.seconds", 0);
     private static final int MIN_ROUNDS = Tier.size(300, 2_000);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spark on Java 17, set up as {@code docs/guides/spark.md} says, with its blobs in MinIO. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SparkJobsTest {
     private static final int WRITERS = 4;
     private static final int COMMITS = 4;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups of three regions, restored into a single store. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ClusterExportTest {
     private static final int ROWS = 6_000;
     private static final int SLICE_BYTES = 16 << 10;

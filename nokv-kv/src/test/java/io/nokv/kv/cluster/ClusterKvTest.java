@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes; the regions begin at "g" and "p", and each node leads one. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ClusterKvTest {
     private MemoryCluster cluster;
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The versions below a cluster's safe point, when it is upgraded, grown, backed up and copied. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ClusterRetentionTest {
     private static final KvOptions SHORT = KvOptions.defaults().withRetentionMillis(50).withSafePointIntervalMillis(30);
     private static final List<String> FIRST = List.of("a=1", "z=1");

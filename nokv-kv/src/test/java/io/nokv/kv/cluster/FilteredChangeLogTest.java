@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Filtered reads of the change log during an upgrade, and sums that need several pages. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class FilteredChangeLogTest {
     private static final int PARTS = 0;
     private static final int COUNT = 1;

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.kv.KvOptions;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SYSTEM)
 class GarbageCollectionTest {
     private static final long HOUR_MILLIS = 3_600_000;
 

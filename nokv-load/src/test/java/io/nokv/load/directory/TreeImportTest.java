@@ -71,6 +71,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void anOddTreeArrivesWhole() throws Exception {
         OddTree.make(source);
         ImportReport report = run(1_000, 4);
@@ -87,6 +88,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void smallTransactionsGiveTheSameResult() throws Exception {
         OddTree.make(source);
         ImportReport report = run(3, 7);
@@ -95,6 +97,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theSameImportAgainChangesNothing() throws Exception {
         OddTree.make(source);
         run(1_000, 4);
@@ -110,6 +113,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theNextImportBringsWhatChanged() throws Exception {
         OddTree.make(source);
         run(1_000, 4);
@@ -130,6 +134,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void hardLinksFollowTheSourceWhenItRegroupsThem() throws Exception {
         OddTree.run(source, "bash", "-c", "printf one > a; for n in b c d e; do ln a $n; done");
         run(1_000, 4);
@@ -167,6 +172,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aSymlinkThatIsADirectoryNowIsOne() throws Exception {
         OddTree.run(source, "bash", "-c", "mkdir real; ln -s real a; printf x > b");
         run(1_000, 4);
@@ -181,6 +187,7 @@ class TreeImportTest {
 
     /** Random changes of all kinds; after each import the mount is the source again. */
     @Test
+    @Tag(Tier.SYSTEM)
     void withDeleteTheMountFollowsEveryChange() throws Exception {
         OddTree.make(source);
         run(1_000, 4);
@@ -231,6 +238,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void extendedAttributesFollowWhenAskedFor() throws Exception {
         OddTree.make(source);
         Path below = Files.createDirectory(source.resolve("marked"));
@@ -263,6 +271,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDryRunChangesNothing() throws Exception {
         OddTree.make(source);
         ImportOptions options = ImportOptions.of(bytes(source.toString()), MOUNT).withDryRun(true);
@@ -281,6 +290,7 @@ class TreeImportTest {
 
     /** Somebody puts a file into a directory just before it is deleted. After such a failure no more entries will be deleted. */
     @Test
+    @Tag(Tier.SYSTEM)
     void whatOthersBringMeanwhileStays() throws Exception {
         OddTree.run(source, "bash", "-c", """
                 mkdir -p gone/below keep; printf x > gone/file; printf x > gone/below/file; printf x > keep/lost
@@ -314,6 +324,7 @@ class TreeImportTest {
 
     /** A directory that is left out or cannot be read is no directory without entries. */
     @Test
+    @Tag(Tier.SYSTEM)
     void nothingIsDeletedThatTheSourceMayHave() throws Exception {
         OddTree.run(source, "bash", "-c", "mkdir -p skip/below a; printf x > a/file; printf x > z");
         run(1_000, 4);
@@ -375,6 +386,7 @@ class TreeImportTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void anEntryThatSomebodyElseMadeIsTakenOver() throws Exception {
         namespace.registerMount(MOUNT);
         namespace.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("a"), NewInode.file(0)), null);

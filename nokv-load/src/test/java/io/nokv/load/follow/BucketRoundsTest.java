@@ -17,6 +17,7 @@ import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,11 @@ import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The follower of a bucket counts as caught up only when the directory has the changes that it has received. The test runs its rounds. */
+@Tag(Tier.SYSTEM)
 class BucketRoundsTest {
     private static final String MOUNT = "live";
     private static final long ROOT = Namespace.ROOT_INODE;

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A followed directory equals a fresh import of its tree, and keeps its labels. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LocalFollowTest {
     private static final String MOUNT = "live";
     private static final long ROOT = Namespace.ROOT_INODE;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lists a tree with awkward names with the installed ls, tar and sha256sum, and compares the entries with the output of find. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class InstalledProgramsTest {
     private static final String FIND = "%y %m %U %Ts %p\\0%l\\0";
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.load.posix.OddTree.Found;
+import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +28,7 @@ class PosixTest {
     Path directory;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void agreesWithFindOnAnOddTree() throws Exception {
         OddTree.make(directory);
         Map<String, Found> expected = new TreeMap<>();

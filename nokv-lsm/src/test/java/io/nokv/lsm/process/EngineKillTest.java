@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code kill -9} of a process that writes, at any moment: what it was told is durable is there, batches are whole, and
  * the same store takes the next round.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class EngineKillTest {
     private static final int MOST_BATCHES = 4_000;
 

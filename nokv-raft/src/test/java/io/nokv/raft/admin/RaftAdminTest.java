@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole stores over a real network, administrated from outside. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class RaftAdminTest {
     private static final long PATIENCE_SECONDS = 300;
 

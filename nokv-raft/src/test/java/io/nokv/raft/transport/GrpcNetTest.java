@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real networks on loopback: what arrives, what is lost and counted, and what does not disturb what. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class GrpcNetTest {
     private static byte[] number(int value) {
         return ByteBuffer.allocate(4).putInt(value).array();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a link to a store that is so short of CPU that only its kernel responds. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SlowHandshakeTest {
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Large files and the lock of a backup location, with MinIO. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class S3VfsTest {
     private static Minio minio;
     private static S3Clients s3;

@@ -13,6 +13,7 @@ import io.nokv.base.system.ThreadScheduler;
 import io.nokv.sql.engine.ProbedEngine;
 import io.nokv.sql.engine.TestSql;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +22,7 @@ import org.apache.calcite.avatica.Meta.ConnectionHandle;
 import org.apache.calcite.avatica.Meta.StatementHandle;
 import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases, tombstones, frames that are asked for twice, patterns of names. */
@@ -68,6 +70,7 @@ class NokvMetaTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theRowsOfACommittedClaimAreSentEvenIfMemoryIsShort() {
         ConnectionHandle c = open("c");
         execute(c, 1, "INSERT INTO journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)", 10);

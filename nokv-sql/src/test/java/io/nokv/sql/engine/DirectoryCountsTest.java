@@ -121,6 +121,7 @@ final class DirectoryCountsTest {
 
     @ParameterizedTest
     @CsvSource({"REFERENCE, false", "KV, true", "POSTGRES, true"})
+    @Tag(Tier.SYSTEM_CASES)
     void countersGiveWhatTheEntriesDo(TestStore store, boolean withTotals) throws Exception {
         Replay.run(getClass(), "countersGiveWhatTheEntriesDo", entropy -> {
             random = new Random(entropy.nextLong());

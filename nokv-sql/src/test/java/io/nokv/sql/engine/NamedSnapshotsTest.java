@@ -7,8 +7,10 @@ import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Labels and times in place of versions, sessions that are pinned to them, and snapshots that expire. */
@@ -67,6 +69,7 @@ final class NamedSnapshotsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void anExpiredSnapshotIsRetired() {
         sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'short', ttl => INTERVAL '1' HOUR)");
         sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'always')");

@@ -14,6 +14,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Interleavings of transactions that lock the files 1 to 4 of the directory /q. The expected results are PostgreSQL's at READ COMMITTED. */
@@ -113,6 +115,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aWaiterSeesTheNewRowAndCommitsItsOwnChange() {
         assertEquals("changed 1", run(b, grow(4)));
         run(a, file(1, "FOR UPDATE"));
@@ -126,6 +129,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aWaiterMovesOnIfTheRowIsGone() {
         run(a, file(1, "FOR UPDATE"));
         CompletableFuture<String> waiter = blocked(b, QUEUE + " LIMIT 1 FOR UPDATE");
@@ -181,6 +185,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void plainChangesWaitForLocksAndAreSkipped() {
         run(a, file(1, "FOR SHARE"));
         assertEquals("0", run(b, file(1, "FOR SHARE NOWAIT")));
@@ -195,6 +200,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aPlainChangeAfterAReadDoesNotOverwriteTheChangeThatItWaitedFor() {
         assertEquals("0", run(b, file(1, "")));
         run(a, file(1, "FOR UPDATE"));
@@ -205,6 +211,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void upsertsAndNewAttributesWaitToo() {
         for (String change : List.of("INSERT INTO xattrs (inode, name, text) VALUES (INODE_OF('/q/1'), 'user.n', 'x')",
                 "INSERT INTO files (path) VALUES ('/q/1') ON CONFLICT (path) DO UPDATE SET size = files.size + 1")) {
@@ -218,6 +225,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDeadlockFailsOneStatement() {
         run(a, file(1, "FOR UPDATE"));
         run(b, file(2, "FOR UPDATE"));
@@ -240,6 +248,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aWaitCanBeCancelled() {
         run(a, file(2, "FOR UPDATE"));
         CompletableFuture<String> waiter = blocked(b, QUEUE + " FOR UPDATE");
@@ -312,6 +321,7 @@ final class RowLocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aLockNeedsThePosixPermissionToChangeItsRow() {
         try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
             Stream.of("""

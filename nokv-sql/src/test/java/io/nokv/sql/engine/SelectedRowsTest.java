@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The conflicts of rows that a statement selects by their paths, or to which it assigns the values that they have. */
+@Tag(Tier.SYSTEM_CASES)
 @Tag(Tier.INTEGRATION)
 @ParameterizedClass
 @ValueSource(strings = {"small", "staged", "postgres"})
@@ -86,6 +87,7 @@ final class SelectedRowsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDeleteThatWaitsForALockSkipsAFileThatWasMovedAway() {
         for (String waiting : List.of(DELETE, "SELECT name FROM files WHERE path LIKE '/scratch/%/f' FOR UPDATE")) {
             reset();

@@ -10,15 +10,18 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sessions: transactions, what they see, what survives them, cancel and time limits. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 final class TransactionsTest {

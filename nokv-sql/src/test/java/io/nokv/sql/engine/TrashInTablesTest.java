@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The tables have what SUBTREE('/') lists, at every version, whatever the condition and the plan: a row in the trash is found by none of the
  * ways to it.
  */
+@Tag(Tier.SYSTEM_CASES)
 @Tag(Tier.INTEGRATION)
 final class TrashInTablesTest {
     private static final int CHANGES = 60;

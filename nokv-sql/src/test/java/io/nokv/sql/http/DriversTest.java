@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What holds for every driver: ours, and the stock one with either codec. */
+@Tag(Tier.SYSTEM)
 @TestInstance(Lifecycle.PER_CLASS)
-@Tag(Tier.INTEGRATION)
 public class DriversTest {
     private EndpointFixture fixture;
 

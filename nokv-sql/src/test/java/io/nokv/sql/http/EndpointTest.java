@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The endpoint as an HTTP server that anybody can reach. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class EndpointTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

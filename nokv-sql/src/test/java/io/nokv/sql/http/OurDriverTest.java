@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What our driver does and the stock one cannot. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class OurDriverTest {
     private EndpointFixture fixture;
     private LossyProxy proxy;

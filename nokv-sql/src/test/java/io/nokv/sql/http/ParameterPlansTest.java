@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the plans that a prepared statement gets for the types of its bound values. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ParameterPlansTest {
     private final EndpointFixture fixture = new EndpointFixture();
     private final Connection connection;

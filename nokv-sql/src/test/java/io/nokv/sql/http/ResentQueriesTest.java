@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a query with side effects runs once when its large response is lost and the driver resends it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ResentQueriesTest {
     /** A column that makes each response large. */
     private static final String PADDING = "repeat('x', 20000)";

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
+import io.nokv.testing.Tier;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One script, every way in, the same bytes. */
+@Tag(Tier.SYSTEM)
 class SameScriptTest {
     private static final List<String> SCRIPT = List.of(TestSql.insert("ä ✓", 1), TestSql.FILES,
             TestSql.insert("b", 2), TestSql.insert("b", 3), TestSql.FILES, "SELEKT",

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs in several zones at one server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class TimeZonesTest {
     private static SqlUnderTest sql;
     private static ThreadScheduler scheduler;

@@ -13,6 +13,7 @@ import io.nokv.sql.expr.ValueText;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -22,9 +23,11 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The protocol message by message, over an engine in memory. */
+@Tag(Tier.SYSTEM)
 class PostgresEndpointTest {
     private static final int MOST_SESSIONS = 5;
     private static final int MESSAGE_BYTES = 64 << 10;

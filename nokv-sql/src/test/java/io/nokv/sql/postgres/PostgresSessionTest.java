@@ -16,6 +16,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.engine.SqlUnderTest;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.SharedLimit;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,12 +27,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions, comments, settings and COPY over the wire, on the real engine. The directory starts with one file, "keep". */
+@Tag(Tier.SYSTEM)
 class PostgresSessionTest {
     private static final String DELETE = "DELETE FROM entries WHERE name = 'keep'";
     private static final String INSERT = "INSERT INTO entries (parent, name) VALUES (INODE_OF('/'), 'new')";

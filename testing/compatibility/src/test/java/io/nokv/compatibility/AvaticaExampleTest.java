@@ -8,6 +8,7 @@ import io.nokv.examples.avatica.AvaticaServer;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example that serves NoKV through the stock Avatica server, with the stock driver as its client. */
+@Tag(Tier.SYSTEM)
 class AvaticaExampleTest {
     @TempDir
     private static Path directory;

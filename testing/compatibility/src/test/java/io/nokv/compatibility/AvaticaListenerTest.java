@@ -15,6 +15,7 @@ import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.CapturedLog;
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -37,12 +38,14 @@ import org.apache.calcite.avatica.AvaticaConnection;
 import org.apache.calcite.avatica.AvaticaSqlException;
 import org.apache.calcite.avatica.remote.Service;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The stock Avatica driver against the listener of the Avatica add-on. */
+@Tag(Tier.SYSTEM)
 class AvaticaListenerTest {
     private static final Path TLS = SourceTree.resolve("testing/integration/src/test/resources/tls");
     /** A command of the tutorial with its output. */

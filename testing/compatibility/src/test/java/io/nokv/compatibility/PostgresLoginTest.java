@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -13,10 +14,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users of a server, as clients of PostgreSQL log in: by SCRAM-SHA-256, which never sends the password. */
+@Tag(Tier.SYSTEM)
 class PostgresLoginTest {
     private static Connection connect(LocalServer server, String user, String password) throws SQLException {
         return DriverManager.getConnection(

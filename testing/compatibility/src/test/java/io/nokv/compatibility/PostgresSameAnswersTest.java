@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Random statements through PostgreSQL's driver and through ours: the same rows, names, types and SQLSTATEs. */
+@Tag(Tier.SYSTEM)
 class PostgresSameAnswersTest {
     private static final int STATEMENTS = Tier.size(50, 150);
     private static final String[] VALUES = {"name", "size", "mode", "mtime", "inode > 0", "name_bytes", "type",

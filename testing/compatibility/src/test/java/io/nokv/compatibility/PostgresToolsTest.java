@@ -3,15 +3,18 @@ package io.nokv.compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tools of PostgreSQL that this machine has. */
+@Tag(Tier.SYSTEM)
 class PostgresToolsTest {
     @RegisterExtension
     static final RunningServer SERVER = new RunningServer();

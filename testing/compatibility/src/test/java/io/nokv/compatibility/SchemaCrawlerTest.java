@@ -3,11 +3,13 @@ package io.nokv.compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import schemacrawler.schema.Catalog;
@@ -25,6 +27,7 @@ import us.fatehi.utility.datasource.DatabaseConnectionSources;
 import us.fatehi.utility.datasource.MultiUseUserCredentials;
 
 /** A tool that asks for everything that DatabaseMetaData can tell. */
+@Tag(Tier.SYSTEM)
 class SchemaCrawlerTest {
     @RegisterExtension
     static final RunningServer SERVER = new RunningServer();

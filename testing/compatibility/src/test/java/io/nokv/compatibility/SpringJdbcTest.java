@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.nokv.testing.Tier;
 import java.math.BigDecimal;
 import java.sql.PreparedStatement;
 import java.sql.Statement;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.dao.ConcurrencyFailureException;
@@ -36,6 +38,7 @@ import org.springframework.jdbc.support.KeyHolder;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
+@Tag(Tier.SYSTEM)
 class SpringJdbcTest {
     private static final String INSERT = "INSERT INTO entries (parent, name, size) VALUES (INODE_OF('/data'), ?, ?)";
     private static final String SIZE = "SELECT size FROM entries WHERE parent = INODE_OF('/data') AND name = ?";

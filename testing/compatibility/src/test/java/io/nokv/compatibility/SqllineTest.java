@@ -3,6 +3,7 @@ package io.nokv.compatibility;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,12 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import sqlline.SqlLine;
 
 /** The shell of the Calcite world, without what {@code nokv sql} adds. */
+@Tag(Tier.SYSTEM)
 class SqllineTest {
     @RegisterExtension
     static final RunningServer SERVER = new RunningServer();

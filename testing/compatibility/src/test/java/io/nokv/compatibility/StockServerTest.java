@@ -5,14 +5,17 @@ import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.http.DriversTest;
 import io.nokv.sql.http.EndpointFixture;
+import io.nokv.testing.Tier;
 import org.apache.calcite.avatica.remote.Driver.Serialization;
 import org.apache.calcite.avatica.remote.LocalService;
 import org.apache.calcite.avatica.server.AvaticaHandler;
 import org.apache.calcite.avatica.server.HandlerFactory;
 import org.apache.calcite.avatica.server.HttpServer;
 import org.eclipse.jetty.server.ServerConnector;
+import org.junit.jupiter.api.Tag;
 
 /** The tests of all drivers again, with Avatica's own server where our endpoint stands: both answer alike. */
+@Tag(Tier.SYSTEM)
 class StockServerTest extends DriversTest {
     @Override
     protected EndpointFixture open() {

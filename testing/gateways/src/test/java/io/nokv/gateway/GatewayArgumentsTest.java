@@ -8,13 +8,16 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The errors with which the commands refuse to start. */
+@Tag(Tier.SYSTEM)
 class GatewayArgumentsTest {
     @TempDir
     Path directory;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands and the SQL functions on a mount's storage, against a server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class StorageCommandsTest {
     private static final String MOUNT = "default";
 

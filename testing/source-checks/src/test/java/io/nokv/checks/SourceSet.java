@@ -37,6 +37,15 @@ record SourceSet(Path module, boolean test) {
         }
     }
 
+    Path classes() {
+        return module.resolve(test ? "target/test-classes" : "target/classes");
+    }
+
+    /** Returns whether the module is built only with a Maven profile. */
+    boolean isOptional() {
+        return module.toString().endsWith("-spark") || module.endsWith("file-systems");
+    }
+
     /** Returns whether the build has compiled the module. One behind an inactive Maven profile is not compiled. */
     boolean isBuilt() {
         return Files.exists(module.resolve("target/test.classpath"));

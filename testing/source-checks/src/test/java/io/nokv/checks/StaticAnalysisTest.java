@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Error Prone on every file that is newer than release 0.2.0, and NullAway on those that are not tests. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.LINT)
 class StaticAnalysisTest {
     /** Each thread holds the syntax trees of a whole source set. */
     private static final int THREADS = 2;
@@ -74,9 +74,7 @@ class StaticAnalysisTest {
         for (SourceSet sources : SourceSet.all()) {
             List<Path> files = sources.files().stream()
                     .filter(file -> !exempt.contains(SourceSet.className(file.toString()))).toList();
-            boolean optional = sources.module().toString().endsWith("-spark")
-                    || sources.module().endsWith("file-systems");
-            if (!files.isEmpty() && (sources.isBuilt() || !optional)) {
+            if (!files.isEmpty() && (sources.isBuilt() || !sources.isOptional())) {
                 jobs.add(new Job(sources, files));
             }
         }

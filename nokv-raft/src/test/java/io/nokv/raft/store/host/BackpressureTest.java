@@ -8,8 +8,10 @@ import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.replica.Backpressure;
 import io.nokv.raft.store.state.Counters;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BackpressureTest {
@@ -35,6 +37,7 @@ class BackpressureTest {
 
     /** A region whose loop is forgotten here would never be applied again. */
     @Test
+    @Tag(Tier.SYSTEM)
     void aLoopThatSeesRoomTakesNothingBackFromOneThatDoesNot() throws InterruptedException {
         AtomicBoolean over = new AtomicBoolean();
         Thread small = Thread.ofPlatform().start(() -> {

@@ -10,13 +10,16 @@ import io.grpc.netty.NettyServerBuilder;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a call between nodes runs only at the node that it is meant for. */
+@Tag(Tier.SYSTEM)
 class GrpcNodeCallsTest {
     @Test
     void aMemberThatHasTakenOverAnAddressRejectsTheCallsOfItsFormerOwner() throws IOException {

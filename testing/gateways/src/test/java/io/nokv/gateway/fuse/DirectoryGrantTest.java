@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mount of a user who has a grant on one directory only. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class DirectoryGrantTest {
     @Test
     void anUnlinkedTemporaryFileIsWrittenAndRead(@TempDir Path scratch) throws IOException {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people do with file systems, on the mount and in a local directory: the tools print the same, and leave the same files. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class FuseJobsTest {
     /** Names, modes, sizes and contents below the working directory. */
     private static final String FINGERPRINT = """

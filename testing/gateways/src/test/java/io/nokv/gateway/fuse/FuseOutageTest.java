@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mount that outlives its server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class FuseOutageTest {
     private static final int SIGCONT = 18;
     private static final int SIGSTOP = 19;
@@ -135,6 +135,7 @@ class FuseOutageTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void callsWaitForAnElection() throws Exception {
         Path mounted = scratch.resolve("mounted");
         try (ShuffledCluster cluster = new ShuffledCluster(scratch.resolve("cluster"));

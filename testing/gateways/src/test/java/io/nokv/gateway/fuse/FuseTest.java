@@ -30,10 +30,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The mount beside a local directory, and beside other clients. */
+@Tag(Tier.SYSTEM)
 class FuseTest {
     private static final int STEPS = Tier.size(500, 1_500);
     private static final List<byte[]> NAMES = List.of(new byte[]{'a'}, new byte[]{'b'}, new byte[]{'c', (byte) 0xff},

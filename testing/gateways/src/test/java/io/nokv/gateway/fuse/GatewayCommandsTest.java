@@ -47,7 +47,7 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
 /** {@code nokv s3}, {@code nokv fuse} and the entry points of the released examples, as processes. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class GatewayCommandsTest {
     private static final String EXAMPLES = SourceTree.resolve("examples/src/main/java/io/nokv/examples") + "/";
 

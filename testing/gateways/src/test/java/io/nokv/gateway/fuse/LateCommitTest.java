@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mount commits writes without learning the outcome, and reaches the server again after some time. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LateCommitTest {
     private static final Duration RESULT_LIFETIME = Duration.ofMinutes(15);
 

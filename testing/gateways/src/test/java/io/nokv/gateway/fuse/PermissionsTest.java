@@ -35,10 +35,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several users at random work in a local directory, as far as the kernel lets them, and in a namespace. */
+@Tag(Tier.SYSTEM)
 class PermissionsTest {
     private static final String MOUNT = "default";
     private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(250, 1_000));

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Two FUSE mounts and an S3 gateway on one namespace and one blob directory. The second mount receives no watch events, so its consistency cannot come from
  * an event that happens to arrive in time.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SharedMountsTest {
     private static final int LOCK_EX = 2;
     private static final int LOCK_NB = 4;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The POSIX tests against three processes. The mount is in at least 20 regions, which split, merge and change leaders meanwhile. */
+@Tag(Tier.CLUSTER)
 @Tag(Tier.SLOW)
 class ShuffledFuseTest {
     private static ShuffledCluster cluster;

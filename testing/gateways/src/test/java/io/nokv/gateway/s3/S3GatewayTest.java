@@ -44,10 +44,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The gateway over HTTP, without signatures. The AWS SDK has a test of its own, among those of compatibility. */
+@Tag(Tier.SYSTEM)
 class S3GatewayTest {
     private static final String MOUNT = "default";
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

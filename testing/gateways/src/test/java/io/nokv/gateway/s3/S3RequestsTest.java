@@ -40,10 +40,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conditions, rejected headers, checksums and multipart uploads, over HTTP and in one bucket. */
+@Tag(Tier.SYSTEM)
 class S3RequestsTest {
     private static final String LONG_AGO = "Sat, 01 Jan 2000 00:00:00 GMT";
     private static final String SOURCE = "x-amz-copy-source";

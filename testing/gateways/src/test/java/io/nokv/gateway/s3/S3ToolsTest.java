@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The AWS CLI and rclone against the gateway. Their environment names the loopback endpoint and made-up credentials, and nothing else. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class S3ToolsTest {
     private static final Path TOOLS = SourceTree.resolve(".nokv-build/s3");
     private static final String KEY = "test-key";

@@ -26,6 +26,7 @@ import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.gateway.EmbeddedNamespace;
 import io.nokv.gateway.SecuredServer;
 import io.nokv.testing.CapturedLog;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +53,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Access keys and the privileges of their users, with the AWS SDK and TLS toward the server. */
+@Tag(Tier.SYSTEM)
 class S3UsersTest {
     @TempDir
     static Path directory;

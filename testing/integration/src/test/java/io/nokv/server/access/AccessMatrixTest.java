@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may do what where, by the same table over gRPC, SQL and HTTP. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class AccessMatrixTest {
     private static final char DONE = '+';
     private static final char REFUSED = '-';

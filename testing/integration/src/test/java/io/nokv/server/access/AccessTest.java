@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users come in with their passwords, see what was granted to them, and learn nothing of the rest. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class AccessTest {
     @TempDir
     private Path directory;

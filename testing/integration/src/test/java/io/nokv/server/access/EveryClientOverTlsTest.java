@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** psql, a Python program and both JDBC drivers see the same rows over TLS, as a user who may read one subtree. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class EveryClientOverTlsTest {
     private static final String AUTHORITY = Certificates.file("ca.crt").toString();
 

@@ -69,6 +69,7 @@ class NonInterferenceTest {
     private final Map<String, int[]> outcomes = new TreeMap<>();
 
     @Test
+    @Tag(Tier.SYSTEM)
     void hiddenRowsChangeNoResponseAndNoCallChangesThem() throws Exception {
         Replay.run(NonInterferenceTest.class, "hiddenRowsChangeNoResponseAndNoCallChangesThem", entropy -> {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);

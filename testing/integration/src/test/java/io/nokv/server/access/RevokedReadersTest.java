@@ -32,6 +32,7 @@ final class RevokedReadersTest {
     private static final String QUERY = "SELECT path FROM files";
 
     @Test
+    @Tag(Tier.SYSTEM)
     void cursorsAndFetchesFail(@TempDir Path directory) throws SQLException {
         try (LocalServer server = LocalServer.start(directory)) {
             String postgres = "jdbc:postgresql://" + server.postgresAddress() + "/default";

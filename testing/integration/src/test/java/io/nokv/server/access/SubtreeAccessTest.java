@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user who may read one directory sees it and what is below, by any statement and call, and nothing else of the mount. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SubtreeAccessTest {
     @TempDir
     private Path directory;

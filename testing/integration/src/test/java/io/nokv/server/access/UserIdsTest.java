@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code of-root} and {@code of-ada} hold write locks on {@code /hid/f} and {@code /pub/g}, and {@code ada} has published a snapshot of
  * {@code /pub}.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class UserIdsTest {
     private static final String MOUNT = "default";
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quotas of users as their clients meet them. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class UserQuotasServerTest {
     private static final int CLIENTS = 8;
 

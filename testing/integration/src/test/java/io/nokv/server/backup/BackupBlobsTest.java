@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup keeps the blobs of its files and snapshots until it is pruned. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class BackupBlobsTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

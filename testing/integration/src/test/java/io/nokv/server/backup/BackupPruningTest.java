@@ -69,6 +69,7 @@ class BackupPruningTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void theRowsOfAClusterAreAttributedToo() throws IOException {
         String grown = newDatabase("grown");
         assertEquals(1, keepOne("--data", grown).lines().filter(line -> line.contains("holds no blobs")).count());

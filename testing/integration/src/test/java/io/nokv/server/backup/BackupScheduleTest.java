@@ -74,6 +74,7 @@ public final class BackupScheduleTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void itOutlastsFailuresAndRestarts() throws IOException {
         Files.writeString(backups(), "not a directory");
         try (LocalServer server = start("1s")) {

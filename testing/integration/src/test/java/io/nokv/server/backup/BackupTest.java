@@ -82,6 +82,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aBackupDuringAStormIsTheNamespaceAtItsVersion() throws Exception {
         try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             Namespace namespace = server.database().namespace();
@@ -185,6 +186,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void oneDirectoryComesBackUnderANameThatIsFree() throws Exception {
         String data = data(30);
         backup("--data", data);
@@ -251,6 +253,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void oneFileHoldsBackupsAsADirectoryDoes() throws Exception {
         String data = data(500);
         Path file = directory.resolve("nokv.tar");
@@ -346,6 +349,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void onlyAnAdministratorMayTakeTheWholeDatabase() throws Exception {
         String data = data(1);
         CapturedRun.withInput("secret-of-root\n", "user", "create", "root", "--superuser", "--data", data).expect(0);

@@ -95,7 +95,8 @@ final class BackupTransferTest {
             }
         }
         for (int i = 0; i < 20_000; i++) {
-            batch.add(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("empty " + i), NewInode.file(0644)));
+            batch.add(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("empty " + i),
+                    NewInode.file(0644)));
             if (batch.size() == 500) {
                 database.namespace().transact(List.copyOf(batch), null);
                 batch.clear();
@@ -136,6 +137,7 @@ final class BackupTransferTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void theRowsOfACluster() throws IOException {
         filled().close();
         try (HeldPorts ports = new HeldPorts(1);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups, restores and exports with MinIO. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class BucketBackupTest {
     private static TestBucket bucket;
     private static S3Connection s3;

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code nokv restore --as-of} from the backups of a single server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class RestoreAsOfTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

@@ -163,6 +163,7 @@ class RestoredDatabaseTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aPostgresStoreIsMarkedByTheSameCommand() throws IOException {
         Path file = Files.writeString(directory.resolve("nokv.json"), "{\"data\": \"" + path("data")
                 + "\", \"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\"}}");
@@ -182,6 +183,7 @@ class RestoredDatabaseTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDrillReleasesNothingUntilItsBlobsAreConfirmed() {
         List<BlobId> queued;
         try (Database original = open("original")) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The exit code of a command whose standard output cannot be written. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class FullOutputTest {
     private static ProcessBuilder help() {
         return Jvm.nokv().command("sql", "--help");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command finds a host name's new address without waiting for the JVM's default cache of 30 s. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class NameCacheTest {
     /** Runs in its own JVM, because the JVM reads the lifetimes once. Prints the effective ones in seconds, then follows a name to its new address. */
     static final class Child {

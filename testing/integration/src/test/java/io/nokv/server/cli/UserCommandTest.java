@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From nothing to a server with users, as a person types it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class UserCommandTest {
     @TempDir
     private Path directory;

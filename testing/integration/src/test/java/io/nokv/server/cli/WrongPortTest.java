@@ -21,6 +21,7 @@ class WrongPortTest {
     Path directory;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theMessageNamesThePortThatWasMeant() throws Exception {
         try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             List<String> addresses = List.of(server.jdbcAddress(), server.grpcAddress(), server.httpAddress());
@@ -55,6 +56,7 @@ class WrongPortTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void ofSeveralServersEachIsNamedWithItsReason() throws Exception {
         try (Socket one = new Socket(); Socket two = new Socket()) { // which hold their ports and do not listen
             one.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

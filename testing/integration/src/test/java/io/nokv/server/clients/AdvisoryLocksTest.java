@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Advisory locks on one server. The session under test uses either protocol, and competes with a PostgreSQL client. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class AdvisoryLocksTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

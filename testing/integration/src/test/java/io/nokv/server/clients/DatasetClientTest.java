@@ -22,7 +22,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /** Temporary tables, pinned sessions and LISTEN, as pgJDBC uses them. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class DatasetClientTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

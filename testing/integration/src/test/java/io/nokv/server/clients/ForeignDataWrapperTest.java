@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A PostgreSQL server that reads and writes NoKV's tables through postgres_fdw. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ForeignDataWrapperTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

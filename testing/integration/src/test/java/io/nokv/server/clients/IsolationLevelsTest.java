@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The isolation levels that a client can request, and the levels that a transaction reports. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class IsolationLevelsTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exchanges Parquet files with pandas in both directions. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ParquetWithPandasTest {
     private static final String SCRIPT = "testing/integration/src/test/resources/io/nokv/server/clients/parquet_with_pandas.py";
 

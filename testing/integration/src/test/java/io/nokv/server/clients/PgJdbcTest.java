@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PgJdbcTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

@@ -34,6 +34,7 @@ class PortDefaultsTest {
     private Path directory;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void thePackagedConfigurationSelectsPostgresqlOnItsPortAndReadCommittedOnBoth() throws SQLException {
         NokvConfig config = ConfigFile.find(PACKAGED, directory)
                 .withPorts(null, 0, 0, 0).withPostgresPort(0);

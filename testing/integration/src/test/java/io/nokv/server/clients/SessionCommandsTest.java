@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Savepoints, settings, cursors and PREPARE, which one session implements for both protocols. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SessionCommandsTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs one script for each client. A script asserts its results, and prints the outcome of each step. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class StockClientsTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The parts of the catalog and the session functions that depend on the user, the mount and the connection. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SystemCatalogTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

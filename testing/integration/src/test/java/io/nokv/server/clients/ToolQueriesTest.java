@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Queries with the tables, functions and syntax that Metabase, Grafana and DBeaver use. The programs themselves are not run. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ToolQueriesTest {
     @RegisterExtension
     static final ClientServer SERVER = new ClientServer();

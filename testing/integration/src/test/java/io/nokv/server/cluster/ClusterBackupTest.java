@@ -79,6 +79,7 @@ class ClusterBackupTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void anyNodeGivesTheDatabase() throws Exception {
         List<JsonNode> backups = new ArrayList<>();
         List<String> expected = new ArrayList<>();

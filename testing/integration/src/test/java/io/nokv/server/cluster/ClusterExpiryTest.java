@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Expiry in a cluster follows the clock of the majority. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ClusterExpiryTest {
     private static final String MOUNT = "default";
     private static final long DAY_MILLIS = 86_400_000;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any node answers, and what one acknowledged is there whoever leads. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ClusterNodeTest {
     private static final int FILES = 5;
     private static final long PATIENCE_MILLIS = 300_000;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster speak TLS with each other, and with nobody else. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ClusterTlsTest {
     @TempDir
     private Path directory;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens in a cluster: forwarded changes, the journal, and connections that outlive their token. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ClusterTokensTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** SQL clients that share missing directories and quotas. The connections alternate between the two protocols and between the servers. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class ConcurrentWritersTest {
     private static final int WORKERS = 8;
     private static final int ROUNDS = Tier.size(2, 10);
@@ -66,6 +66,7 @@ final class ConcurrentWritersTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void inACluster() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, config -> config.withPostgresPort(0))) {
             cluster.leader();

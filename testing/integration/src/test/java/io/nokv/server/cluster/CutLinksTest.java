@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that is cut off releases its clients, and one that lags in a region gives no torn copy. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class CutLinksTest {
     private static final String NAMES = "SELECT name FROM entries ORDER BY name";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real nodes on small file systems that fill up. {@code FullDisksTest} covers the same in the simulator. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 @Timeout(900)
 class FullClusterTest {
     private static final String NO_SPACE = "53100";

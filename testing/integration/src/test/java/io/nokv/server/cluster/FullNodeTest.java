@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk of one node is full: the others go on without it, also when it led. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class FullNodeTest {
     private static final int TRANSACTIONS = 12;
     private static final int LINKS = 80;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single server whose disk another process fills to the last byte. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class FullServerTest {
     private static final String MOUNT = "default";
 

@@ -32,7 +32,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /** Tests for dataset work on a spread mount, through a gateway. They share one cluster, and each uses its own directory. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayDatasetTest {
     private static final String MOUNT = "default";

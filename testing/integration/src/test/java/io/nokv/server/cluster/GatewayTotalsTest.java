@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gateway answers counts of a spread mount from subtree totals, with the options of a real server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class GatewayTotalsTest {
     private static final String MOUNT = "default";
 

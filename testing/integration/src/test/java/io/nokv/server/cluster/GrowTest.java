@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a server had that worked alone becomes a cluster, and directories know whose they are. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class GrowTest {
     @TempDir
     private Path directory;

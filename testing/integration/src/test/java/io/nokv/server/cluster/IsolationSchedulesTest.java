@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random schedules of SQL sessions on each kind of deployment. With {@code -Dnokv.seconds=N}, the four tests share N seconds. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class IsolationSchedulesTest {
     private static final int DEPLOYMENTS = 4;
 
@@ -73,6 +73,7 @@ final class IsolationSchedulesTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void inACluster() {
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.leader();

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client with good and bad hints. Two servers share one namespace, and the client's own one names the other as the leader of everything. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LeaderHintsTest {
     private static final InodeRange ALL = InodeRange.newBuilder().setLast(Long.MAX_VALUE).build();
     private static final LeaderHint MEMBER = identity("nokv.node.member", "proof");

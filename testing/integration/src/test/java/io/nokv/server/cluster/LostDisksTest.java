@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that has lost a majority of its disks keeps its last copy, and can be recovered from it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class LostDisksTest {
     private static final Set<String> DURABLE_STEPS = Set.of("rename", "syncDir", "delete");
 

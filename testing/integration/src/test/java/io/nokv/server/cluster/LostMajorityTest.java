@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of five stores are lost with the majority of some regions, and no survivor has all regions. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class LostMajorityTest {
     @TempDir
     private Path directory;

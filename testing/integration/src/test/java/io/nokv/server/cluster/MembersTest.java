@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come and go through the gRPC service. The simulator has the other cases, in {@code MembersSimTest} and {@code LifeCycleSimTest}. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class MembersTest {
     @TempDir
     private Path directory;

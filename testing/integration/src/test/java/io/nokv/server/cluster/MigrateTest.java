@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code nokv migrate}, with every step taken twice. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class MigrateTest {
     @TempDir
     private Path directory;

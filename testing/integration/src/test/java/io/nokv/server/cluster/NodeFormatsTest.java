@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The data directory of a node opens in every format there has been. Each was made by the version that wrote it: the directory of {@link
  * DataDirectoryRecipe}, then {@code nokv server --cluster-address}, {@code nokv cluster split second} and {@code kill -9}.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class NodeFormatsTest {
     @TempDir
     private Path directory;

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The Python package in {@code clients/python}: installed outside the source tree, it passes its tests against a cluster with users and TLS. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class PythonClientTest {
     /** Debian installs its packages for this interpreter. */
     private static final String PYTHON = System.getProperty("nokv.python", "/usr/bin/python3");
@@ -75,7 +75,6 @@ class PythonClientTest {
 
     /** Debian has the oldest supported fsspec, and no s3fs. */
     @Test
-    @Tag(Tier.SLOW)
     void theTestsPassWithARecentFsspecAndS3fs() throws Exception {
         requireModules("pip setuptools wheel");
         try (Minio minio = Minio.start(directory)) {

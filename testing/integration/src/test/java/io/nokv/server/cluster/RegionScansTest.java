@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Statements on a gateway run in the regions. The reference is an engine on the same gateway that reads raw rows, as a single server does.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class RegionScansTest {
     private static final String MOUNT = "default";
     private static final int DIRECTORIES = 24;

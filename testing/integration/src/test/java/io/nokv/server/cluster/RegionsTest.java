@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mounts in regions of their own, which other nodes lead: clients notice nothing of that. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class RegionsTest {
     private static final long AHEAD_MILLIS = 60_000;
 

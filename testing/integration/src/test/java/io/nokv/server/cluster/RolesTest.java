@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that only answer clients, and nodes that only hold the rows. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class RolesTest {
     @TempDir
     private Path directory;

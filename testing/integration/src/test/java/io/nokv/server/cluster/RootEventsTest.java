@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The history of a cluster with a spare node, as a subscriber, SQL, the command and the metrics show it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class RootEventsTest {
     @TempDir
     private Path directory;

@@ -57,6 +57,7 @@ final class SharedAdvisoryLocksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.CLUSTER)
     void inACluster(boolean stopsLeader) {
         try (TestCluster cluster = new TestCluster(directory)) {
             int leader = cluster.leader();

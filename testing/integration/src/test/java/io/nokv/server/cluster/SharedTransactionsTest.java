@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction that changes mounts of two regions, which two nodes lead, is as one that changes two mounts of one. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class SharedTransactionsTest {
     /** The second row is there already. */
     private static final String HALF = "INSERT INTO entries (mount, parent, name, type) VALUES"

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes fill the quotas of one mount exactly, while it is split into regions. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class SplitMountQuotasTest {
     private static final String MOUNT = "default";
     private static final int DIRECTORIES = 4;

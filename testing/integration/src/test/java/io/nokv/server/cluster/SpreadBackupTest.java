@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup of five stores, of which none has all regions, restores onto any number of nodes. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class SpreadBackupTest {
     private static final String SNAPSHOTS = "SELECT label || ' ' || read_version FROM snapshots";
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas and routes that are out of date never give a wrong result. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class StaleReplicasTest {
     @TempDir
     private Path directory;

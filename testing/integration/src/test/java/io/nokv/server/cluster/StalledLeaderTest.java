@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reports of the probes and of {@code nokv cluster status} about a region that cannot commit. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class StalledLeaderTest {
     @TempDir
     private Path directory;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of five nodes stop with the majority of a data region. Checks what SQL, the Java client, the metrics and the commands show. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class UnavailableRegionTest {
     private static final String PREFIX = "default:";
 

@@ -66,6 +66,7 @@ class UpgradeTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void aClusterThatCrashedDuringTransactionsOverRegions() throws Exception {
         DataDirectoryRecipe.unpack("nokv-2-cluster", directory);
         try (TestCluster cluster = new TestCluster(directory)) {
@@ -88,6 +89,7 @@ class UpgradeTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void aNodeDoesNotStartBesideOneOfAnEarlierRelease() throws Exception {
         DataDirectoryRecipe.unpack("nokv-2-cluster", directory);
         Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Work queues on a single server and in a cluster. A node dies by losing its links, so that it cannot release anything. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class WorkQueueTest {
     @TempDir
     private Path directory;
@@ -41,6 +41,7 @@ final class WorkQueueTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void eachItemIsClaimedOnceWhileWorkersAndTheKeeperOfTheLocksDie() throws Exception {
         try (TestCluster cluster = TestCluster.withLinks(directory)) {
             emptyQueues(cluster, cluster.leader(), 64, Integer.getInteger("nokv.items", Tier.soak(20_000, 100_000)));
@@ -49,6 +50,7 @@ final class WorkQueueTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void theLocksOfADeadNodeExpire() throws Exception {
         try (TestCluster cluster = TestCluster.withLinks(directory)) {
             emptyQueues(cluster, cluster.leader() % 3 + 1, 24, 900);
@@ -57,6 +59,7 @@ final class WorkQueueTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void aGatewayKeepsItsLocksAcrossAFailOver() throws Exception {
         try (TestCluster cluster = TestCluster.withGateway(directory, 3)) {
             int leader = cluster.leader();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's actions in Chromium. The user eve, who may only read, attempts each one before a superuser performs it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ActionsBrowserTest {
     /** A text with markup, both kinds of quotes, and the end of a SQL statement. */
     static final String TEXT = "<img src=x onerror=alert(1)>'\"); --";

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages in a browser that clicks. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ConsoleBrowserTest {
     private static final String MARKUP = "<img src=x onerror=document.title=1>";
 
@@ -160,6 +160,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void aClusterShowsItsNodesAndRegionsOnAPhone() throws Exception {
         try (TestCluster cluster = new TestCluster(directory.resolve("cluster"))) {
             int leader = cluster.leader();

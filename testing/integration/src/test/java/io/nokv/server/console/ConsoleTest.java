@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the console answers, and to whom. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ConsoleTest {
     /** All names with all names, many times over. */
     static final String ENDLESS = "SELECT count(*) FROM "

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages Files, SQL, Trash and Sessions in Chromium. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class DataPagesBrowserTest {
     private static final String MARKUP = "<img src=x onerror=document.title=1>";
     /** The smallest positive integer that JavaScript rounds. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rules that the server enforces for the pages Files, SQL, Trash and Sessions, whatever a browser sends. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class DataPagesTest {
     static final String ENDLESS = "SELECT count(*) FROM generate_series(1, 9000000000000000) n WHERE n % 7 = 9";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sorting, searching and a file's history, and the table list, completion and history of the SQL page, in Chromium. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class FindingBrowserTest {
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of store that release 0.4.0 wrote with {@link Format4Recipe} opens with the same rows and rights. The servers were killed. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class Format4Test {
     private static final List<String> CHANGES = List.of("CREATE /pub", "CREATE /hidden", "CREATE /hidden/draft",
             "CREATE /hidden/secret", "UPDATE /hidden/draft", "UPDATE /hidden/draft", "RENAME /pub/final");
@@ -66,6 +66,7 @@ class Format4Test {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void aNode() throws IOException {
         try (HeldPorts ports = new HeldPorts(1);
                 ClusterNode node = ClusterNode.start(unpack("features-4-node"),

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that is full: a clear refusal, nothing half done, and everything acknowledged is there when space is back. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class FullDiskTest {
     private static final int BALLAST_BYTES = 48 << 20;
     private static final int STEPS = 500;

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * stopped and after it was killed. The expected values are those that it reported. The fixture {@code active} is the stopped store after an active
  * server of release 0.3.0 had converted it and was killed.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostgresUpgradeTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that opens a data directory without the server's configuration keeps history and trash for as long as the server does. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class RetentionFileTest {
     private static final String MOUNT = "default";
     private static final String LONG_PERIODS = "{\"retentionMillis\": \"7 d\", \"trashMillis\": \"30 d\"}";

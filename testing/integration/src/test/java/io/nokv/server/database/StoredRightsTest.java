@@ -97,6 +97,7 @@ class StoredRightsTest {
 
     @ParameterizedTest
     @CsvSource({"acl-2-node, acl-2", "nokv-2-node, nokv-2-node"})
+    @Tag(Tier.CLUSTER)
     void aNode(String fixture, String recorded) throws IOException {
         try (HeldPorts ports = new HeldPorts(1);
                 ClusterNode node = ClusterNode.start(unpack(fixture), LocalServer.config()
@@ -109,6 +110,7 @@ class StoredRightsTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void aCluster() throws IOException {
         try (TestCluster cluster = new TestCluster(unpack("nokv-2-cluster"));
                 NamespaceClient client = NamespaceClient.connect(cluster.follower().grpcAddress(), 8090)) {
@@ -118,6 +120,7 @@ class StoredRightsTest {
 
     @ParameterizedTest
     @CsvSource({"acl-2-postgres, false,", "acl-2-postgres, true,", "postgres-1, false, ada"})
+    @Tag(Tier.SYSTEM)
     void aPostgresStore(String fixture, boolean active, String user) throws Exception {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress address = postgres.database();
@@ -145,6 +148,7 @@ class StoredRightsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void clonesRestoresAndSqlUseTheRightsOfAnOldSnapshot() throws Exception {
         List<String> expected = below("default:/t/", StoredRights.recorded("acl-2"));
         try (LocalServer server = LocalServer.start(unpack("acl-2"))) {
@@ -192,6 +196,7 @@ class StoredRightsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void dataInFormat3GrantsOnlyWhatBothAllowAndTheDoctorListsIt() throws IOException {
         Map<String, String> before = StoredRights.recorded("acl-2").stream()
                 .collect(Collectors.toMap(line -> line.substring(0, line.indexOf(' ')), line -> line));

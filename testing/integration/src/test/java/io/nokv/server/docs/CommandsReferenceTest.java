@@ -11,6 +11,7 @@ import io.nokv.server.config.Bounds;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
@@ -187,6 +189,7 @@ class CommandsReferenceTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aRunningServerHasTheEndpointsAndGroupsThatAreListed(@TempDir Path directory) throws Exception {
         NokvConfig config = LocalServer.config();
         try (LocalServer server = LocalServer.start(directory.resolve("data"), config);

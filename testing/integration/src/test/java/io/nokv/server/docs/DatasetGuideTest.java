@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands, statements and programs of the guide to datasets, and compares their output with the page. Only addresses and paths are replaced. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class DatasetGuideTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
     private static final String RUN_SQL = """

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands and statements of the guide to following a directory, and compares their output with the page. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class FollowGuideTest {
     @TempDir
     private Path directory;

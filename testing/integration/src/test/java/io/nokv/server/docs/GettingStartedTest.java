@@ -51,6 +51,7 @@ class GettingStartedTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void everyCommandPrintsWhatThePageShows() throws Exception {
         Programs.require("psql", "psql", "--version");
         List<Page.Block> blocks = page.blocks();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the blocks of {@code docs/guides/cluster.md} as they are written, on five hosts: a single server grows, and its data spreads. */
+@Tag(Tier.CLUSTER)
 @Tag(Tier.SLOW)
 class GrowthGuideTest {
     private static final int HOSTS = 5;

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the guide to recovering from a bucket, with three nodes and MinIO. It replaces addresses and the time, and shortens the retention and the
  * interval.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 final class RecoveryDrillTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

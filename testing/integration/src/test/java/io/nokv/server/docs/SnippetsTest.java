@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs in {@code docs/guides/connect.md} that are not in Java run as they stand there, where their interpreters and libraries are installed. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SnippetsTest {
     private static final String DEBIAN_PLUGIN = "/usr/bin/grpc_python_plugin";
     /** The directory that the page tells the reader to copy. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docs/guides/undo.md} in psql. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class UndoGuideTest {
     private static final String STATE = "SELECT path, type, size, mode, uid, gid, target, xattrs, location, etag,"
             + " CASE type WHEN 'FILE' THEN mtime_ns END FROM files WHERE path <> '/data/notes' ORDER BY path;";

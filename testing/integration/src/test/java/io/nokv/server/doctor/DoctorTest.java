@@ -127,6 +127,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aTakenPortIsAProblem() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Map<String, String> found = examine("{ \"jdbc\": {\"port\": " + taken.getLocalPort()
@@ -137,6 +138,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aRunningServerIsAsked() throws Exception {
         String config = "{ \"jdbc\": {\"port\": 0}, \"grpc\": {\"port\": 0}, \"http\": {\"port\": %s} }";
         Map<String, String> before = examine(config.formatted(0), -1);

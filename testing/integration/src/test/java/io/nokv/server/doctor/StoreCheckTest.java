@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code nokv doctor --store} against databases that work, and against those that must fail. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class StoreCheckTest {
     private static final String PASSED = "can store a namespace, also with --store-active";
 

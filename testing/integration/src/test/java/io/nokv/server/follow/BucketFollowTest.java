@@ -45,7 +45,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
 /** Imports and follows buckets of real S3 services, through the command and SQL. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class BucketFollowTest {
     private static final String SECRET = "the-webhook's-secret";
     private static final String PATHS = "SELECT path FROM files WHERE path > '/' ORDER BY path";

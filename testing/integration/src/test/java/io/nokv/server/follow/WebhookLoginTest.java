@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log of a follower's webhook. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class WebhookLoginTest {
     @Test
     void aWrongSecretIsLogged() throws Exception {

@@ -9,6 +9,7 @@ import io.nokv.load.posix.OddTree;
 import io.nokv.load.posix.OddTree.Found;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After an import through the command, SQL over JDBC says what find(1) and du(1) say. */
+@Tag(Tier.SYSTEM)
 class SqlAgreesWithFindTest {
     @TempDir
     Path directory;

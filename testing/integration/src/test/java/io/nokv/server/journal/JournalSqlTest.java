@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** The tables and functions of the journal over PostgreSQL's protocol. Each test has a mount with a journal. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class JournalSqlTest {
     private static LocalServer server;
 

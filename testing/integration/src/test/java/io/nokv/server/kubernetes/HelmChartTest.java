@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real API server accepts the rendered chart, under the restricted Pod Security Standard, and the chart rejects values that cannot work. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class HelmChartTest {
     static final String CHART = "deploy/helm/nokv";
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs and upgrades the chart with Helm, and runs its pods as processes: a first start, a restart with new addresses, growth and shrinking. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class HelmLifeCycleTest {
     private static final String PEERS = ".nokv-peers.db.svc.cluster.local";
     /** The zone of each store. The first two share one, so the fourth store takes over a replica. */

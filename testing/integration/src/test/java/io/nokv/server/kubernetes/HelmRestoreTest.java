@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide's steps to restore a backup from a bucket and to adopt a copied volume, with the chart's pods as processes. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class HelmRestoreTest {
     private static final List<String> FILES = IntStream.range(0, 5).mapToObj(i -> "/files/part-" + i + "/file")
             .toList();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles a program with the class path of {@code nokv-client} alone, and runs it on Java 17. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ClientModuleTest {
     @Test
     void theClientRunsOnJava17WithoutTheServerModules(@TempDir Path directory) throws Exception {

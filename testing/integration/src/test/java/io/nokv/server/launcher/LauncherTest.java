@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.testing.Await;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
@@ -11,7 +12,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher says what is missing in one sentence and with its own exit code, and finds its tree from anywhere. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LauncherTest {
     private static final Path BASH = Path.of("/bin/bash");
 
@@ -43,6 +46,7 @@ class LauncherTest {
         Files.copy(SourceTree.resolve("nokv"), tree.resolve("nokv"));
         Files.createDirectory(tree.resolve("build-tools"));
         Files.copy(SourceTree.resolve("build-tools/source-tree.bash"), tree.resolve("build-tools/source-tree.bash"));
+        Files.copy(SourceTree.resolve("build-tools/test.bash"), tree.resolve("build-tools/test.bash"));
     }
 
     @Test
@@ -66,7 +70,7 @@ class LauncherTest {
     @Test
     void withoutMavenItSaysSo() throws Exception {
         Path jdk = jdk("jdk-25", "25.0.1");
-        for (String command : List.of("stats", "build", "test", "format")) {
+        for (String command : List.of("stats", "build", "test", "lint", "format")) {
             Ended ended = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString()), command);
             assertEquals(4, ended.code, command + ": " + ended.err);
             assertTrue(ended.err.startsWith("nokv: Apache Maven 3.8 or newer is required"), ended.err);
@@ -198,14 +202,42 @@ class LauncherTest {
         Tools.require("flock", Files.isExecutable(Path.of("/usr/bin/flock")));
         Path jdk = jdk("jdk-25", "25.0.1");
         Path state = Files.createDirectory(tree.resolve(".nokv-build"));
-        Path maven = Files.writeString(machine.resolve("mvn"), "#!" + BASH + "\n"
-                + "flock -n '" + state.resolve("lock") + "' true && echo nobody holds the lock; exit 0\n");
-        Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path maven = script(machine.resolve("mvn"),
+                "flock -n '" + state.resolve("lock") + "' true || echo locked >>" + machine.resolve("calls"));
         Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString(), "MAVEN", maven.toString(), "PATH",
                 "/usr/bin:/bin");
         for (String command : List.of("test", "format")) {
-            assertEquals(new Ended(0, "", ""), run(tree.resolve("nokv"), environment, command));
+            assertEquals(0, run(tree.resolve("nokv"), environment, command).code);
         }
+        assertEquals("locked\nlocked\n", Files.readString(machine.resolve("calls")));
+    }
+
+    @Test
+    void aCommandDoesNotWaitForTheStartupCacheAndTheNextOneUsesIt() throws Exception {
+        Path proceed = machine.resolve("proceed");
+        assertEquals(0, new ProcessBuilder("mkfifo", proceed.toString()).start().waitFor());
+        script(jdk("jdk-25", "25.0.1").resolve("bin/java"), """
+                for word; do case $word in -XX:AOTCacheOutput=*) cat %s >"${word#*=}"; exit ;; esac; done
+                printf '%%s\\n' "$@"
+                """.formatted(proceed));
+        Path state = Files.createDirectory(tree.resolve(".nokv-build"));
+        Files.createFile(tree.resolve("all.jar"));
+        Files.writeString(state.resolve("class-path"), "all.jar\n");
+        Files.createFile(state.resolve("built"));
+        assertEquals(List.of(), cacheOptions(started(Map.of("NOKV_AOT", ""), "stats")));
+        Files.writeString(proceed, "classes");
+        String option = Await.value("a start with the cache",
+                () -> cacheOptions(started(Map.of("NOKV_AOT", ""), "stats")), found -> !found.isEmpty()).getFirst();
+        assertEquals("classes", Files.readString(Path.of(option.substring(option.indexOf('=') + 1))));
+    }
+
+    private static List<String> cacheOptions(List<String> options) {
+        return options.stream().filter(option -> option.startsWith("-XX:AOTCache=")).toList();
+    }
+
+    private static Path script(Path file, String text) throws IOException {
+        Files.writeString(file, "#!" + BASH + "\n" + text + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /** The Java of this machine tells what it was asked: the tree's class path and the arguments, unchanged. */
@@ -267,7 +299,7 @@ class LauncherTest {
     @Test
     void aPackageRefusesWhatNeedsTheSources() throws Exception {
         Path script = aPackage().resolve("bin/nokv");
-        for (String command : List.of("test", "build", "driver", "package", "format", "outdated", "benchmark",
+        for (String command : List.of("test", "lint", "build", "driver", "package", "format", "outdated", "benchmark",
                 "docs-images")) {
             assertEquals(new Ended(2, "",
                     "nokv: '" + command + "' works in the source tree only, and this is an installed package.\n"),
@@ -298,93 +330,70 @@ class LauncherTest {
         return installed;
     }
 
-    /** Maven tells what it was asked. */
     @Test
     void testsAreNamedByTheirClass() throws Exception {
-        Path jdk = jdk("jdk-25", "25.0.1");
-        Path maven = Files.writeString(machine.resolve("mvn"), "#!" + BASH + "\nprintf '%s\\n' \"$@\"\n");
-        Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwxr-xr-x"));
         for (String file : List.of("one/src/test/java/a/b/OneTest.java", "two/src/test/java/a/TwoTest.java")) {
             Files.createDirectories(tree.resolve(file).getParent());
             Files.createFile(tree.resolve(file));
         }
-        Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString(), "MAVEN", maven.toString());
-        assertEquals(List.of("verify", "-Dx=y", "-pl", "one,two", "-am", "-Dtest=OneTest,TwoTest"),
-                asked(environment, "test", "OneTest", "-Dx=y", "TwoTest"));
-        assertEquals(List.of("verify", "-Dtest.excludedGroups=", "-Dtest.timeout=1d", "-Dnokv.seed=-7",
-                "-Dtest.excludedGroups=", "-Dtest.timeout=1d", "-pl", "two", "-am", "-Dtest=TwoTest#name"),
-                asked(environment, "test", "TwoTest#name", "--seed", "-7"));
-        assertEquals(List.of("verify", "-pl", "one", "-am"), asked(environment, "test", "-pl", "one", "-am"));
-        assertEquals(List.of("verify", "-Dtest.tier=quick"), asked(environment, "test", "--quick"));
-        assertEquals(List.of("verify", "-Dtest.tier=all"), asked(environment, "test", "--all"));
+        Map<String, String> environment = withMaven("echo \"$*\"");
+        assertEquals(List.of("named", "one,two", "OneTest", "TwoTest", "-Dx=y"),
+                runnerArguments(environment, "test", "OneTest", "-Dx=y", "TwoTest"));
+        assertTrue(Files.readString(tree.resolve(".nokv-build/build.log")).contains(" -pl one,two -am"));
+        assertEquals(List.of("named", "two", "TwoTest#name", "-Dnokv.seed=-7"),
+                runnerArguments(environment, "test", "TwoTest#name", "--seed", "-7"));
+        assertEquals(List.of("default", "one"), runnerArguments(environment, "test", "-pl", "one", "-am"));
+        for (String tier : List.of("quick", "system", "all")) {
+            assertEquals(List.of(tier, "two"), runnerArguments(environment, "test", "--" + tier, "-pl", "two"));
+        }
+        assertEquals(List.of("lint", ""), runnerArguments(environment, "lint"));
         assertEquals(new Ended(2, "", "nokv: --quick and --all cannot be combined.\n"),
                 run(tree.resolve("nokv"), environment, "test", "--quick", "--all"));
-        assertEquals("-ntp -B -T 2 verify", all(environment, "test"));
-        assertEquals("-ntp -B verify -T 1", all(environment, "test", "-T", "1"));
         Ended unknown = run(tree.resolve("nokv"), environment, "test", "NoTest");
         assertEquals(new Ended(2, "", "nokv: there is no test class NoTest.\n"), unknown);
     }
 
     @Test
-    void theSummaryListsTheSkippedTestsOfThisRunByReason() throws Exception {
-        Path log = Files.createDirectories(tree.resolve(".nokv-build")).resolve("test-log.tsv");
-        Files.writeString(log, "skipped\tEarlierTest\tan earlier run\n");
-        Path written = Files.writeString(machine.resolve("written"), """
-                skipped\tToolsTest#copy\tpsql is not installed
-                time\tToolsTest\t12\t10
-                skipped\tFuseTest\tmay not mount
-                skipped\tToolsTest#copy\tpsql is not installed
-                skipped\tTlsTest#psql\tpsql is not installed
-                """);
-        Path maven = Files.writeString(machine.resolve("mvn"), "#!" + BASH + "\ncat " + written + " >>" + log + "\n");
-        Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Map<String, String> environment = Map.of("JAVA_HOME", jdk("jdk-25", "25.0.1").toString(), "MAVEN",
-                maven.toString(), "PATH", "/usr/bin:/bin");
-        assertEquals(new Ended(0, """
-
-                Skipped: may not mount
-                  FuseTest
-                Skipped: psql is not installed
-                  TlsTest#psql
-                  ToolsTest#copy
-                """, ""), run(tree.resolve("nokv"), environment, "test"));
+    void theTestsAreCompiledAgainOnlyAfterAChange() throws Exception {
+        for (String module : List.of("nokv-common", "testing/source-checks")) {
+            Files.createFile(Files.createDirectories(tree.resolve(module + "/target")).resolve("test.classpath"));
+        }
+        Path source = Files.createFile(Files.createDirectories(tree.resolve("one/src")).resolve("One.java"));
+        Path calls = machine.resolve("calls");
+        Map<String, String> environment = withMaven("echo build >>" + calls);
+        runnerArguments(environment, "test");
+        runnerArguments(environment, "test");
+        assertEquals(1, Files.readAllLines(calls).size());
+        runnerArguments(environment, "test", "--system");
+        assertEquals(2, Files.readAllLines(calls).size(), "the system tier needs the shaded jars");
+        Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(3600)));
+        runnerArguments(environment, "test");
+        assertEquals(3, Files.readAllLines(calls).size());
     }
 
-    /** Whoever reads the end of a long output sees what failed. */
     @Test
-    void theFailuresOfTestsAreTheLastThatIsPrinted() throws Exception {
-        Path jdk = jdk("jdk-25", "25.0.1");
-        Path maven = Files.writeString(machine.resolve("mvn"), "#!" + BASH + "\necho much; exit 1\n");
-        Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path reports = Files.createDirectories(tree.resolve("one/target/surefire-reports"));
-        Files.writeString(reports.resolve("GoodTest.txt"), "Test set: GoodTest\nTests run: 1\n");
-        Files.writeString(reports.resolve("BadTest.txt"), """
-                Test set: BadTest
-                Tests run: 1, Failures: 1 <<< FAILURE!
-                java.lang.AssertionError: why
-                \tat BadTest.one(BadTest.java:7)
-                \tat org.junit.Inner(Inner.java:1)
-                """);
-        Ended ended = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString(), "MAVEN", maven.toString(), "PATH",
-                "/usr/bin:/bin"), "test");
-        assertEquals(new Ended(1, """
-                much
-
-                Tests run: 1, Failures: 1 <<< FAILURE!
-                java.lang.AssertionError: why
-                \tat BadTest.one(BadTest.java:7)
-                """, ""), ended);
+    void aFailedBuildRunsNoTestAndABadFormatFailsTheLint() throws Exception {
+        Ended broken = run(tree.resolve("nokv"), withMaven("echo '[ERROR] One.java'; exit 1"), "test");
+        assertEquals(5, broken.code);
+        assertEquals("", broken.out);
+        assertTrue(broken.err.contains("[ERROR] One.java"), broken.err);
+        Ended unformatted = run(tree.resolve("nokv"), withMaven("[[ $* != *testing/format* ]]"), "lint");
+        assertEquals(1, unformatted.code);
+        assertTrue(unformatted.err.contains("run ./nokv format"), unformatted.err);
     }
 
-    private String all(Map<String, String> environment, String... arguments) throws Exception {
+    private Map<String, String> withMaven(String text) throws IOException {
+        Path jdk = machine.resolve("jdks/jdk-25");
+        return Map.of("JAVA_HOME", (Files.exists(jdk) ? jdk : jdk("jdk-25", "25.0.1")).toString(), "MAVEN",
+                script(machine.resolve("mvn"), text).toString(), "PATH", "/usr/bin:/bin");
+    }
+
+    /** Returns the arguments that the test runner got, without the paths of the shaded jars. */
+    private List<String> runnerArguments(Map<String, String> environment, String... arguments) throws Exception {
         Ended ended = run(tree.resolve("nokv"), environment, arguments);
         assertEquals(0, ended.code, ended.err);
-        return String.join(" ", ended.out.lines().toList());
-    }
-
-    private List<String> asked(Map<String, String> environment, String... arguments) throws Exception {
-        String all = all(environment, arguments);
-        return List.of(all.substring(all.indexOf("verify")).split(" "));
+        return ended.out.lines().dropWhile(line -> !line.endsWith(".TestRunner")).skip(1)
+                .filter(line -> !line.contains(".jar=")).toList();
     }
 
     /** A directory that looks like a JDK and whose {@code java} prints its home and its arguments, a line each. */

@@ -82,6 +82,7 @@ class PackageContentsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aReleaseIsNotPackagedWithAnOutdatedJava(@TempDir Path jdk) throws Exception {
         assertEquals(4, checkJava(jdk, "25.0.3", "yes").code());
         Programs.Ended trial = checkJava(jdk, "25.0.3", "");
@@ -93,6 +94,7 @@ class PackageContentsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theImageIsHealthyOnlyWhileTheServerIsReady() throws Exception {
         Programs.require("curl", "curl", "--version");
         String line = Files.readAllLines(IMAGE.resolve("Dockerfile")).stream()

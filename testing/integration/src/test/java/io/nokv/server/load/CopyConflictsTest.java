@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** A COPY of paths conflicts with a concurrent move of their directories, as an INSERT does. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class CopyConflictsTest {
     @Test
     void filesDoNotFollowADirectoryThatWasMoved(@TempDir Path directory) throws SQLException, IOException {

@@ -22,7 +22,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /** The data that COPY stores temporarily counts towards {@code jdbc.tempFileBytes}. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class CopySpaceTest {
     @Test
     void aCopyFailsAtTheLimitAndReleasesItsSpace(@TempDir Path directory) throws SQLException, IOException {

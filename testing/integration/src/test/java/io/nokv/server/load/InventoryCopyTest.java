@@ -28,7 +28,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /** Tests for COPY with the files of an S3 Inventory. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class InventoryCopyTest {
     private static final String COPY = "COPY files FROM STDIN (FORMAT s3_inventory";
 

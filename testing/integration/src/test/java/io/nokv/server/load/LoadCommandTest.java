@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code nokv load} and {@code nokv import s3://} against one server. Each test has its own mount. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LoadCommandTest {
     @TempDir
     private static Path directory;

@@ -25,7 +25,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /** Checks that {@code nokv load}, {@code nokv import} and COPY have the rights of their user. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LoadRightsTest {
     @TempDir
     private Path directory;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each source of AWS credentials, against one mock of S3, STS and SSO on loopback. The SDK reads its settings from the environment, so the
  * commands run in another process. That process has the mock as every endpoint and as its proxy, and no instance metadata service.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class S3CredentialsTest {
     private static final String EXPIRY = "2100-01-01T00:00:00Z";
     private static final String ROLE = "role_arn = arn:aws:iam::123456789012:role/";

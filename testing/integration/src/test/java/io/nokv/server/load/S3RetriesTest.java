@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Listings and downloads survive temporary failures of S3, and never take a broken response for a complete one. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class S3RetriesTest {
     /** More than the SDK tries by itself. */
     private static final int FAILURES = 4;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loads, imports and exports destroy nothing on weak evidence, and leave no reference to other bytes. Each test has its own mount. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SyncSafetyTest {
     private static final String LIST = "path,size,label\na/x.txt,6,cat\nb.txt,7,dog\n";
 

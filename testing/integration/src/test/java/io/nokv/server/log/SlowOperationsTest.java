@@ -58,6 +58,7 @@ class SlowOperationsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void whatTookLongIsNamedByMountAndPath(@TempDir Path directory) throws Exception {
         BlockingQueue<String> said = new LinkedBlockingQueue<>();
         Handler handler = new Handler() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Evaluates the example alert rules with Prometheus's own rule tester. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class AlertRulesTest {
     @Test
     void alertsFireAndResolveAsSpecified() throws InterruptedException {

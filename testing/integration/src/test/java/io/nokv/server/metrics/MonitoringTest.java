@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Dashboard and alerts ask for metrics that there are, and the metrics are as Prometheus wants them. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class MonitoringTest {
     private static final Pattern METRIC = Pattern.compile("(?<![\\w:])nokv_[a-z0-9_]+");
 

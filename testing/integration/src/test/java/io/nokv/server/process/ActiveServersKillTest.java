@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three server processes on one PostgreSQL database, with clients that repeat a failed create at the next server. The leader is frozen until the
  * others have evicted it, and the next leader is killed. {@code -Dnokv.rounds=N} sets how often.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ActiveServersKillTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The server executes a change, is killed before its answer arrives, and comes back where it was. The driver sends the
  * request again: it is not executed twice, and the program is not told that nothing happened.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class AnswerLostTest {
     @TempDir
     static Path directory;

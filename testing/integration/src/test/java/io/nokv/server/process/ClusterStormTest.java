@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it. With {@code -Dnokv.chaos.rolling=true}, for a release after 0.2.0, they
  * are upgraded one by one.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ClusterStormTest {
     private static final int NODES = StormCluster.NODES;
     private static final int CLIENTS = Integer.getInteger("nokv.chaos.clients", Tier.size(6, 16));

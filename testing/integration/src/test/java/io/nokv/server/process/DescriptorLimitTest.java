@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server process under a low limit of open files, which clients try to use up. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class DescriptorLimitTest {
     private static final int LIMIT = Tier.size(512, 1_024);
     private static final int FILES_PER_INSERT = 400;

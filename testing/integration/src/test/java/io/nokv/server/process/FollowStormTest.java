@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A source changes while followers, workers and servers are killed. In the end the index equals a fresh import, the journal replays to the index, and
  * 16 workers have counted each change exactly once.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class FollowStormTest {
     private static final int ROUNDS = Integer.getInteger("nokv.rounds", Tier.soak(4, 8));
     private static final String SECRET = "the-token-of-the-webhook";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code kill -9} of a real server in the middle of a storm of changes and of an import: whatever was acknowledged is
  * there after the restart, fsck finds nothing, and the import ends as if nothing had happened.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class KillTest {
     private static final int CLIENTS = 6;
     private static final int FILES = 40;

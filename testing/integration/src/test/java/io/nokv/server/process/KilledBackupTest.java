@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} of a backup, and of the server in the middle of one: the next backup goes on, and holds what was acknowledged. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class KilledBackupTest {
     private static final int CHANGES = 300;
 

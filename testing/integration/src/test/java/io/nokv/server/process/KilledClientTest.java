@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nobody waits for a client or a gateway that is gone in the middle of its work: changes of others to the same things succeed at the first
  * try.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class KilledClientTest {
     private static final int DIRECTORIES = 100;
     private static final int FILES = 20;

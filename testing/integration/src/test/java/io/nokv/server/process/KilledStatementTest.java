@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills real processes with a heap of 512 MiB at random points of an UPDATE of all files. The statement must be whole or absent, its leftovers must
  * not block the next one, and fsck must find nothing. Set the size with {@code -Dnokv.rows} and the number of kills with {@code -Dnokv.rounds}.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class KilledStatementTest {
     private static final long ROWS = Long.getLong("nokv.rows", Tier.size(60_000, 200_000));
     private static final int ROUNDS = Integer.getInteger("nokv.rounds", Tier.size(2, Tier.soak(3, 5)));
@@ -94,6 +94,7 @@ class KilledStatementTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.CLUSTER)
     void onASpreadMount() throws Exception {
         try (StormCluster cluster = new StormCluster(directory, null)) {
             String grpc = cluster.grpcPorts().stream().map(port -> "127.0.0.1:" + port)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Numbers and shards paths on a server with {@code --memory 512M}. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class LargeWindowTest {
     private static final int PATHS = Tier.size(1_000_000, 10_000_000);
     private static final int STORED_FILES = Integer.getInteger("nokv.rows", 1_000_000);

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Each kind of job runs once, scaled down in the default tier. {@code -Dnokv.seconds} repeats them at full size for that long, and
  * {@code -Dnokv.jobs} selects kinds by a regular expression.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class LargeWorkTest {
     private static final int SECONDS = Integer.getInteger("nokv.seconds", 0);
     private static final double SCALE = SECONDS > 0 ? 1 : Tier.size(2, 100) / 100.0;

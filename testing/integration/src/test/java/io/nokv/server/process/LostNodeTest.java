@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server grows into three; one of them dies with its disk and is replaced. Clients work all the time and miss nothing. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class LostNodeTest {
     private static final int NODES = 4;
     private static final int CLIENTS = Tier.size(2, 4);

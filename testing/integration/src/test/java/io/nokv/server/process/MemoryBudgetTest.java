@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** Large but legal work against a server with {@code --memory 512M}. It succeeds or fails with 53200, and other clients are still served. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 @Timeout(600)
 class MemoryBudgetTest {
     private static final String JDBC = "jdbc";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server stays within the memory that its configuration gives it, as the limit of a container counts it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 @Timeout(1_200)
 class MemoryTest {
     private static final long MEMORY = 512L << 20;

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clusters with nodes of an earlier release. While such a node or gateway runs, the cluster stores nothing that it would misread. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class MixedClusterTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

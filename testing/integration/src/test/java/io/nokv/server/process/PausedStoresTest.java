@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pauses and starves the processes of a cluster with TLS. Calls with a longer deadline succeed, and the cluster has leaders again without help. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class PausedStoresTest {
     private static final String MOUNT = "default";
     private static final Duration DEADLINE = Duration.ofMinutes(3);

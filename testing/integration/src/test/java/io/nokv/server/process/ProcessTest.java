@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes: the server's three doors, its start and its end. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ProcessTest {
     @TempDir
     Path directory;

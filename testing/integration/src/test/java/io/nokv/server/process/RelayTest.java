@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code nokv relay} delivers in order and at least once, across failures of its receiver, of the database and of itself. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class RelayTest {
     private static final String MOUNT = "default";
     private static final String CONSUMER = "search";

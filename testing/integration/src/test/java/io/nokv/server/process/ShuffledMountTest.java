@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The gRPC client's cases and the namespace model against three processes. The mount of each test is in at least 20 regions, which split, merge and
  * change leaders meanwhile.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ShuffledMountTest extends ShuffledMountCases {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {

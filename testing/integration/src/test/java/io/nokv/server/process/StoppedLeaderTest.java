@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The node that leads stands still for some seconds, or a minute with {@code --all}, in which another one leads, and goes on as if nothing had happened: with calls that had arrived
  * before, and with clients that never left. What it answers is right, or a refusal.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 @Timeout(600)
 class StoppedLeaderTest {
     private static final long STOPPED_SECONDS = Long.getLong("nokv.stopped.seconds", Tier.size(3, 60));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watch lives longer than the server process. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class WatchRestartTest {
     private static final String MOUNT = "default";
     private static final int FILES = 20;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A comment may contain a path pattern, as in release 0.2.0, however the statement reaches the server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PatternCommentsTest {
     private static final String QUERY = "SELECT name /* all of /data/* */ FROM entries WHERE name = 'top'";
     private static final String SCRIPT = QUERY + ";\nSELECT 'x' AS name /* a /* nested */ ; comment */;\n" + QUERY;

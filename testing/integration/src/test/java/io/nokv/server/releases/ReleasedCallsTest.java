@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The calls of each release's Java client return what they returned in that release. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ReleasedCallsTest {
     @ParameterizedTest
     @MethodSource("io.nokv.server.releases.Release#all")

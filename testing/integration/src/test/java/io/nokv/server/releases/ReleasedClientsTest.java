@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The driver, the Java client and the command of each release, built from its commit, work with the current server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 @ParameterizedClass
 @MethodSource("io.nokv.server.releases.Release#built")
 class ReleasedClientsTest {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The statements of each release's manual and tests return what they returned in that release. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ReleasedSqlTest {
     @Test
     void theRecordedStatementsKeepTheirResults(@TempDir Path directory) throws Exception {

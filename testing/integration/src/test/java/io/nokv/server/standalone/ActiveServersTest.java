@@ -102,6 +102,7 @@ class ActiveServersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void threeServersShareOneMountAndAStandbyTakesOverAfterTheLast() throws Exception {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress database = postgres.database();
@@ -149,6 +150,7 @@ class ActiveServersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void overTlsAChangeOfUsersCountsEverywhereAtOnceAndAnEvictedServerJoinsAgain() throws Exception {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress database = postgres.database();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Numbers, Booleans and objects in extended attributes, over both protocols, with and without an index. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class AttributeValuesTest {
     private static final String FILES = "SELECT path FROM files WHERE ";
     private static final String EPOCHS = FILES + "(xattrs ->> 'user.epoch')::int BETWEEN ? AND ?";

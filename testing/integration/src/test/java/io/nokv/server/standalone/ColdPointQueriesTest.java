@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Point queries that the event loop tries and hands over, because their blocks are on disk, are answered and counted once. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ColdPointQueriesTest {
     private static final int FILES = 3_000;
     private static final int STEP = 10;

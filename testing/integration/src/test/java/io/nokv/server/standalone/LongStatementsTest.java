@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Statements that would take days, twice as many as there are cores: nobody else notices, and they end when told to. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class LongStatementsTest {
     /** 100 entries to the sixth power. */
     private static final String ENDLESS = "SELECT count(*) FROM entries a, entries b, entries c, entries d, entries e,"

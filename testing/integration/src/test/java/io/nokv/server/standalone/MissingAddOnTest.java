@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server without the Avatica add-on, which this module does not have either. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class MissingAddOnTest {
     @Test
     void aConfiguredListenerNeedsTheAddOn(@TempDir Path directory) {

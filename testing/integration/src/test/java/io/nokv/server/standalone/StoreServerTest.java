@@ -60,7 +60,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole servers on a PostgreSQL database that fails over, disappears or rejects commits. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class StoreServerTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle that all deployments share. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ServerSupervisorTest {
     /** A single server that is reopened on request, and whose opening fails while {@link #failure} is set. */
     private static final class Scripted implements Deployment {

@@ -94,6 +94,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aJdbcClientChecksWhatItWasTold() {
         String unknown = "is signed by an unknown certificate authority";
         Map<String, String> good = new TreeMap<>();
@@ -116,6 +117,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aCertificateForAnotherHostIsRefusedUnlessOnlyTheAuthorityCounts() {
         try (LocalServer server = start(Certificates.of("elsewhere"))) {
             String refused = jdbc(server.jdbcAddress(), ROOT);
@@ -138,6 +140,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aClientThatWantsTlsIsToldOfAServerWithout() {
         try (LocalServer server = start(new TlsSection(null, null, null, null))) {
             assertHas("does not use TLS", jdbc(server.jdbcAddress(), ROOT));
@@ -146,6 +149,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void clientsShowACertificateWhereItIsRequired() throws IOException {
         ChannelCredentials without = TlsChannelCredentials.newBuilder()
                 .trustManager(Certificates.file("ca.crt").toFile()).build();
@@ -163,6 +167,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aCertificateNamesItsUser() throws Exception {
         try (LocalServer server = start(Certificates.withAuthority("server", false))) {
             Users users = server.database().namespace().users();
@@ -185,6 +190,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void changedFilesCountForNewConnections() throws Exception {
         TlsSection files = copied("server");
         try (LocalServer server = start(files);
@@ -218,6 +224,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void anExpiredCertificateDoesNotReplaceAValidOne() throws Exception {
         SSLContext trust = ClientTls.of(null, Certificates.file("ca.crt"), new TlsSection(null, null, null, null))
                 .http();
@@ -276,6 +283,7 @@ class TlsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void othersConnectWithTlsUnlessToldOtherwise() {
         NokvConfig open = NokvConfig.defaults().withPorts("0.0.0.0", 0, 0, 0);
         assertHas("--insecure", assertThrows(NokvException.class,

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Service account tokens of a real Kubernetes API server log in, with the configuration that {@code docs/guides/tokens.md} shows. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class KubernetesTokensTest {
     private static final String AUTHORITY = Certificates.file("ca.crt").toString();
 

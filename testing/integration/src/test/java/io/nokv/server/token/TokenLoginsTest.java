@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The verification of tokens, the mapping of claims, and the sources of keys. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class TokenLoginsTest {
     private final SteppedClock clock = new SteppedClock();
     /** The key set that the issuer's server returns; empty while it is down. */

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens on every port of a server with TLS, on which no password exists. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class TokenPortsTest {
     private static final Path AUTHORITY = Certificates.file("ca.crt");
     private static final ClientTls TLS = ClientTls.of(null, AUTHORITY, new TlsSection(null, null, null, null));

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code = ANY(?)} with arrays of every driver. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class ArraysTest {
     @TempDir
     private Path directory;

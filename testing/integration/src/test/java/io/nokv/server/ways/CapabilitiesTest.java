@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What DatabaseMetaData says of SQL is what SQL does: each capability has a statement that needs it. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class CapabilitiesTest {
     /** Functions of the JDBC specification, as an escape calls them. */
     private static final Map<String, List<String>> FUNCTIONS = Map.of("getNumericFunctions",

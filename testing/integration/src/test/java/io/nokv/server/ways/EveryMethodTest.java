@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever an application calls, our driver answers, or refuses with a sentence and an SQLSTATE. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class EveryMethodTest {
     private static final String QUERY = """
             SELECT CAST('ä' AS VARCHAR) AS c_varchar, true AS c_boolean, 7 AS c_integer, CAST(7 AS BIGINT) AS c_bigint,

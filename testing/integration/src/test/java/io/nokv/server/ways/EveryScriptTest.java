@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The scripts of the SQL engine give the same results at a cluster of three processes as at one server. The cluster's mount is in at least 20 regions,
  * which split, merge and change leaders meanwhile.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class EveryScriptTest {
     private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
     private static final Pattern ONLY = Pattern.compile(System.getProperty("nokv.scripts", ""));

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 /** The scripts of the SQL engine through a gateway without data, on five stores of which none has all regions. */
+@Tag(Tier.CLUSTER)
 @Tag(Tier.SLOW)
 class GatewayScriptsTest extends EveryScriptTest {
     @Override

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The short form of the suites through a gateway without data, on one cluster: a SQL script, the namespace model and the gRPC client's cases. The long
  * forms, {@link GatewayScriptsTest} and {@code GatewayMountTest}, also split and merge regions meanwhile.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 final class GatewaySuitesTest extends ClientCases {
     private static final int MODEL_CHANGES = 60;
     private static final int CUTS = 3;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a change made comes back with it, by RETURNING and as generated keys of our driver. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class GeneratedKeysTest {
     private static final String INSERT = "INSERT INTO entries (parent, name) VALUES (INODE_OF('/'), ?)";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The server restarts under connections that want to go on; the stock driver opens them again by itself. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class RestartTest {
     private static final String INSERT = "INSERT INTO entries (parent, name) VALUES (INODE_OF('/'), '%s')";
 

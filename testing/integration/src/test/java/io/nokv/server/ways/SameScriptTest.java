@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * One script, every driver, the bytes of one file. {@code -Drewrite=true} writes what is answered now into the file, from the
  * database in files; read the difference.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class SameScriptTest {
     static final Path FILE = SourceTree.resolve("testing/integration/src/test/resources/ways/same.iq");
     private static final long GROUP_SIZE = 1L << 24;

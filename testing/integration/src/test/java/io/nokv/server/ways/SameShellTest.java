@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same script through the shell, in all its formats, embedded and over the network. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class SameShellTest {
     private static final List<String> FORMATS = List.of("table", "csv", "vertical", "json", "tsv", "xmlattr");
 

@@ -31,9 +31,7 @@ class SourceTreeTest {
             "while \\(.*\\) \\{\\s*Delays\\.preempt\\(\\);\\s*}",
             "while \\((!|.* [!=<>]=? ).*\\) \\{\\s*assert(True|False|Null)\\([^;]*;\\s*}",
             "new (CountDownLatch|Semaphore|CompletableFuture)(<\\w*>)?\\(\\d*\\)\\s*\\.(await|tryAcquire|get|completeOnTimeout)\\([^)]"));
-    private static final Pattern TIER_TAG = Pattern.compile("@Tag\\((\"slow\"|Tier\\.(SLOW|INTEGRATION))\\)");
-    private static final Pattern EXPENSIVE_FIXTURE = Pattern
-            .compile("\\b(TestCluster|ServerProcess|SecondJvm|ProcessBuilder|Programs\\.run)\\b");
+    private static final Pattern TIER_TAG = Pattern.compile("@Tag\\((\"slow\"|Tier\\.(SLOW|SYSTEM|CLUSTER))\\)");
     private static final Path TEST_SUPPORT = Path.of("io/nokv/testing");
     private static final Path HERE = Path.of("io/nokv/sim/arch");
 
@@ -121,25 +119,6 @@ class SourceTreeTest {
                 ? file.toString().endsWith("Test.java")
                 : House.read(file).contains("import " + prefix + ".")).toList();
         return !users.isEmpty() && allowed.containsAll(users);
-    }
-
-    @Test
-    void theQuickTierStartsNoClustersOrProcesses() {
-        assertEquals(List.of(),
-                tests().filter(file -> file.toString().endsWith("Test.java") && !skipsTheQuickTier(file))
-                        .filter(file -> EXPENSIVE_FIXTURE.matcher(House.read(file)).find()
-                                && !TIER_TAG.matcher(House.read(file)).find())
-                        .map(SourceTreeTest::shown).toList(),
-                "add @Tag(Tier.INTEGRATION)");
-    }
-
-    /** Returns whether the module of a source file has only integration tests. */
-    private static boolean skipsTheQuickTier(Path file) {
-        Path module = file;
-        while (!Files.exists(module.resolve("pom.xml"))) {
-            module = module.getParent();
-        }
-        return House.read(module.resolve("pom.xml")).contains("${test.skipIntegration}");
     }
 
     @Test

@@ -28,12 +28,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random statements give the rows that PostgreSQL gives. {@code -Dnokv.statements=1000000} compares that many, in as
  * many threads as there are processors.
  */
+@Tag(Tier.SYSTEM)
 final class AgainstPostgresTest {
     private static final long STATEMENTS = Long.getLong("nokv.statements", Tier.size(250, 2000));
     private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", System.nanoTime()));

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * tree of it, printed with all parentheses. It gets every operator for booleans, so that no mix fails for its types. {@code -Dnokv.steps}
  * sets the number of expressions.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class PrecedenceTest {
     private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(400, 20_000));
     private static final int MAX_OPERANDS = 6;

@@ -19,12 +19,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * SQLite's sqllogictest against temporary tables. A result is right if the file or PostgreSQL has it. An error must have PostgreSQL's SQLSTATE.
  * {@code -Dnokv.queries} is the number of queries that are drawn from each file, and {@code -Dnokv.files} the size of the sample of files.
  */
+@Tag(Tier.SYSTEM)
 final class SqlLogicTest {
     private static final int QUERIES = Integer.getInteger("nokv.queries", Tier.size(20, 500));
     private static final int FILES = Integer.getInteger("nokv.files", Tier.size(2, 12));

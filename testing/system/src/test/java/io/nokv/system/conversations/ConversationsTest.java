@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends random conversations to NoKV and to PostgreSQL, and compares message types, SQLSTATEs, command tags, rows, reported settings and the
  * transaction status. A second connection to each server compares the committed rows. {@code -Dnokv.steps=100000} sends that many messages.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class ConversationsTest {
     private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", new Random().nextLong()));
     private static final long STEPS = Long.getLong("nokv.steps", Tier.size(5_000, 100_000));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every way to choose a dialect, on a server whose default is postgresql. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class DialectSettingTest {
     private static final String QUERY = "SELECT INTERVAL '36 hours'";
     private static final String AS_POSTGRES = "36:00:00";

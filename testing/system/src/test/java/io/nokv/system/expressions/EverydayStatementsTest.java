@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Statements as people type them give PostgreSQL's rows, command tags and SQLSTATEs, over both protocols. Each line of a script is a transaction of its
  * own, which is rolled back. A line that starts with {@code !} must fail. The order of rows counts only where the statement ends with ORDER BY.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class EverydayStatementsTest {
     private static final List<String> DATA = List.of("""
             INSERT INTO files (path, type, mode, mtime) SELECT p, 'DIRECTORY', 493, TIMESTAMPTZ '2026-01-01 00:00:00Z'

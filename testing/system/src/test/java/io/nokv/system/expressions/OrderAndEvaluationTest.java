@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Inner orders and volatile expressions give PostgreSQL's rows in PostgreSQL's order, over both protocols. All three sessions seed {@code random()}
  * alike, so an evaluation too many or too few changes the result. {@code -Dnokv.statements=10000} compares that many random queries.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class OrderAndEvaluationTest {
     private static final String FILES = """
             INSERT INTO files (path, type, size, uid, mtime) SELECT '/d/f' || i, 'FILE', i * 7 % 23, i % 4,

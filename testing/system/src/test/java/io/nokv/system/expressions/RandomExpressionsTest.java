@@ -86,6 +86,7 @@ final class RandomExpressionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void expressionsHavePostgresValuesAndTypes(@TempDir Path directory) throws Exception {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers, as people start them, on one PostgreSQL database: the second takes over when the first is killed. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class ServerOnPostgresTest {
     private static final String MOUNT = "default";
 

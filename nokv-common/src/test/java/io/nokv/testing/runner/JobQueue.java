@@ -1,0 +1,51 @@
+package io.nokv.testing.runner;
+
+import io.nokv.testing.Tier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The jobs that have not started, shared by the lanes. A lane stays with its module, because changing it starts a new JVM, and joins the module of
+ * another lane only when nothing else is left. Only lane 0 takes cluster tests, and it takes them first. Thread-safe.
+ */
+final class JobQueue {
+    private final List<Job> waiting;
+    private final Map<Integer, TestModule> moduleOfLane = new HashMap<>();
+
+    /** Orders the jobs so that the short ones come last, which lets the lanes finish together. */
+    JobQueue(List<Job> jobs) {
+        Map<TestModule, Integer> sizes = jobs.stream()
+                .collect(Collectors.groupingBy(Job::module, Collectors.summingInt(Job::tests)));
+        waiting = new ArrayList<>(jobs);
+        waiting.sort(Comparator.comparingInt((Job job) -> -sizes.get(job.module()))
+                .thenComparing(job -> job.module().name()).thenComparing(job -> !isLong(job)));
+    }
+
+    private static boolean isLong(Job job) {
+        return job.tags().contains(Tier.INTEGRATION) || job.tags().contains(Tier.SLOW);
+    }
+
+    private static boolean isCluster(Job job) {
+        return job.tags().contains(Tier.CLUSTER);
+    }
+
+    /** Removes and returns the next job of a lane, or nothing if the lane is done. */
+    synchronized Optional<Job> take(int lane) {
+        boolean takesClusters = lane == 0 && waiting.stream().anyMatch(JobQueue::isCluster);
+        List<Job> allowed = waiting.stream().filter(job -> isCluster(job) == takesClusters).toList();
+        TestModule current = moduleOfLane.remove(lane);
+        Optional<Job> next = allowed.stream().filter(job -> job.module().equals(current)).findFirst()
+                .or(() -> allowed.stream().filter(job -> !moduleOfLane.containsValue(job.module())).findFirst())
+                .or(() -> allowed.stream().findFirst());
+        next.ifPresent(job -> {
+            waiting.remove(job);
+            moduleOfLane.put(lane, job.module());
+        });
+        return next;
+    }
+}

@@ -1,0 +1,99 @@
+package io.nokv.testing.runner;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The arguments that the launcher passes to the runner: {@code SUITE MODULES [Class | Class#method | JVM_OPTION]...}.
+ *
+ * @param modules the directories of the modules, or none for all that are built
+ * @param named the named methods by class; a class without methods is named whole
+ */
+record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> named, List<String> ownJvmOptions) {
+    /** Long tests are limited by the CPU. With its default limits for inlining, the optimizing compiler would take almost half of it. */
+    private static final List<String> LONG_RUN_COMPILERS = List.of("-XX:TieredStopAtLevel=4", "-XX:MaxInlineLevel=5",
+            "-XX:FreqInlineSize=70", "-XX:InlineSmallCode=700", "-XX:LoopOptsCount=10",
+            "-XX:Tier4InvocationThreshold=15000", "-XX:Tier4MinInvocationThreshold=2000",
+            "-XX:Tier4CompileThreshold=40000");
+
+    static RunOptions parse(String... arguments) {
+        Suite suite = Arrays.stream(Suite.values()).filter(each -> each.label().equals(arguments[0])).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown test suite " + arguments[0]));
+        Map<String, Set<String>> named = new TreeMap<>();
+        List<String> jvmOptions = new ArrayList<>();
+        for (String argument : Arrays.copyOfRange(arguments, 2, arguments.length)) {
+            if (argument.startsWith("-")) {
+                jvmOptions.add(argument);
+            } else {
+                String[] parts = argument.split("#", 2);
+                Set<String> methods = named.computeIfAbsent(parts[0], _ -> new TreeSet<>());
+                if (parts.length == 2) {
+                    methods.addAll(List.of(parts[1].split("\\+", -1)));
+                }
+            }
+        }
+        return new RunOptions(suite,
+                arguments[1].isEmpty() ? Set.of() : new TreeSet<>(List.of(arguments[1].split(",", -1))), named,
+                jvmOptions);
+    }
+
+    private boolean has(String prefix) {
+        return ownJvmOptions.stream().anyMatch(option -> option.startsWith(prefix));
+    }
+
+    private boolean isReplay() {
+        return has("-Dnokv.seed=");
+    }
+
+    private boolean isDebugged() {
+        return has("-agentlib:jdwp");
+    }
+
+    private boolean mayRunSlowTests() {
+        return suite == Suite.ALL || isReplay() || named.values().stream().anyMatch(methods -> !methods.isEmpty());
+    }
+
+    /** Returns the tag expression. A seed may come from a slow test, so a replay includes those. */
+    String tags() {
+        return suite == Suite.NAMED && isReplay() ? Suite.ALL.tags : suite.tags;
+    }
+
+    /** Returns the time after which a test counts as hanging, and fails with a thread dump. */
+    Duration timeout() {
+        return mayRunSlowTests() || isDebugged() ? Duration.ofDays(1) : Duration.ofMinutes(15);
+    }
+
+    /** Returns the number of JVMs that run at a time. Tests in real time get few, because they start servers with several threads each. */
+    int lanes() {
+        int cores = Runtime.getRuntime().availableProcessors();
+        return isDebugged() ? 1 : Math.min(cores, suite.isDeterministic() ? 4 : 2);
+    }
+
+    /** Returns the options of a worker's JVM. Those of the user come last, and therefore win. */
+    List<String> jvmOptions(Path root) {
+        List<String> options = new ArrayList<>(List.of("@" + root.resolve("build-tools/test-jvm.options"),
+                "-Djunit.jupiter.execution.timeout.default=" + timeout().toMinutes() + "m",
+                "-Dnokv.deterministic=" + suite.isDeterministic()));
+        if (System.getProperty("os.name").equals("Linux")) {
+            // Huge pages save page faults and TLB misses, which are expensive in virtual machines.
+            options.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
+        }
+        if (mayRunSlowTests()) {
+            // SimulatedScaleTest keeps the disks and memtables of 100 stores in one heap.
+            options.add("-Xmx6g");
+        }
+        if (suite == Suite.ALL) {
+            options.addAll(List.of("-Dnokv.tier=all", "-Dnokv.seeds="));
+            options.addAll(LONG_RUN_COMPILERS);
+        }
+        options.addAll(ownJvmOptions);
+        return options;
+    }
+}

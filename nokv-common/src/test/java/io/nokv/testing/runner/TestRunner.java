@@ -1,0 +1,104 @@
+package io.nokv.testing.runner;
+
+import io.nokv.testing.SourceTree;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+/**
+ * The main class of {@code ./nokv test}. It finds the tests of a {@link Suite}, and runs them on a few lanes that take jobs from one
+ * {@link JobQueue}. Each lane has one {@link Worker} JVM at a time. A failed test is never repeated.
+ */
+public final class TestRunner {
+    /** JUnit interrupts a test that hangs. The JVM is killed this much later, if that has no effect. */
+    private static final Duration KILL_DELAY = Duration.ofMinutes(2);
+
+    private final Path root;
+    private final RunOptions options;
+    private final PrintStream out;
+
+    TestRunner(Path root, RunOptions options, PrintStream out) {
+        this.root = root;
+        this.options = options;
+        this.out = out;
+    }
+
+    /** Takes the arguments of {@link RunOptions}. */
+    public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
+        System.exit(new TestRunner(SourceTree.ROOT, RunOptions.parse(arguments), System.out).run());
+    }
+
+    /** Returns the exit code: 0 if all tests passed, 1 if one failed, and 2 if the options select no test. */
+    int run() throws IOException, InterruptedException, ExecutionException {
+        List<Job> jobs = new ArrayList<>();
+        for (TestModule module : TestModule.find(root)) {
+            if (options.modules().isEmpty() || options.modules().contains(module.name())) {
+                jobs.addAll(Discovery.jobs(module, options.named(), options.tags()));
+            }
+        }
+        List<String> empty = options.named().keySet().stream()
+                .filter(name -> jobs.stream().noneMatch(job -> job.simpleName().equals(name))).toList();
+        if (jobs.isEmpty() || !empty.isEmpty()) {
+            out.println("No test is selected" + (empty.isEmpty() ? "" : " in " + String.join(", ", empty))
+                    + ". Check the names; slow tests need --all.");
+            return 2;
+        }
+        Report report = new Report(out, emptyLogDirectory(), jobs.size());
+        out.println("Running " + options.suite().label() + " tests: " + jobs.size()
+                + (jobs.size() == 1 ? " class" : " classes"));
+        JobQueue queue = new JobQueue(jobs);
+        List<Callable<Void>> lanes = new ArrayList<>();
+        for (int i = 0; i < options.lanes(); i++) {
+            int lane = i;
+            lanes.add(() -> {
+                runLane(lane, queue, report);
+                return null;
+            });
+        }
+        try (ExecutorService threads = Executors.newFixedThreadPool(lanes.size())) {
+            for (Future<Void> lane : threads.invokeAll(lanes)) {
+                lane.get();
+            }
+        }
+        return report.summarize() ? 0 : 1;
+    }
+
+    private Path emptyLogDirectory() throws IOException {
+        Path directory = Files
+                .createDirectories(root.resolve(".nokv-build/test-logs").resolve(options.suite().label()));
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        return directory;
+    }
+
+    private void runLane(int lane, JobQueue queue, Report report) throws IOException {
+        Optional<Job> next = queue.take(lane);
+        while (next.isPresent()) {
+            TestModule module = next.get().module();
+            try (WorkerProcess worker = new WorkerProcess(module, options.tags(), options.jvmOptions(root))) {
+                boolean isAlive = true;
+                while (isAlive && next.isPresent() && next.get().module().equals(module)) {
+                    Job job = next.get();
+                    isAlive = worker.run(job, options.timeout().plus(KILL_DELAY), report.logOf(job),
+                            event -> report.add(job, event));
+                    report.finished();
+                    next = queue.take(lane);
+                }
+            }
+        }
+    }
+}
