@@ -18,6 +18,11 @@ public final class SpaceRecovery implements AutoCloseable {
     private static final long MAX_PAUSE_NANOS = 30_000_000_000L;
     /** The pause after a round is at least this many times as long as the round. */
     private static final int PAUSE_PER_WORK = 3;
+    /**
+     * The delay of the one round that follows a shortage. The round that ends the shortage may have found only the first part of a large deletion,
+     * and the rest would stay until the disk is full again.
+     */
+    private static final int POLLS_UNTIL_LAST_ROUND = (int) (MAX_PAUSE_NANOS / MIN_PAUSE_NANOS);
     private static final double VALUE_GARBAGE_SHARE = 0.1;
 
     private final Engine engine;
@@ -25,6 +30,8 @@ public final class SpaceRecovery implements AutoCloseable {
     private final BooleanSupplier isNeeded;
     private final Runnable sweep;
     private volatile boolean closed;
+    /** Used only by the task, whose runs do not overlap. */
+    private int pollsUntilLastRound;
 
     /** @param sweep deletes the garbage that a compaction has reported */
     public SpaceRecovery(Engine engine, Ports ports, BooleanSupplier isNeeded, Runnable sweep) {
@@ -47,9 +54,13 @@ public final class SpaceRecovery implements AutoCloseable {
                 return;
             }
             if (!isNeeded.getAsBoolean()) {
+                if (pollsUntilLastRound > 0 && --pollsUntilLastRound == 0) {
+                    runRound();
+                }
                 schedule(MIN_PAUSE_NANOS, MIN_PAUSE_NANOS);
                 return;
             }
+            pollsUntilLastRound = POLLS_UNTIL_LAST_ROUND;
             long began = ports.clock().monotonicNanos();
             runRound();
             if (!closed) {
