@@ -15,6 +15,7 @@ import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
 
 /** A listener that turns JUnit's results into events. The CPU time of a test is that of its JVM, without child processes. */
 final class EventListener implements TestExecutionListener {
@@ -25,9 +26,15 @@ final class EventListener implements TestExecutionListener {
 
     private final Consumer<Event> events;
     private final Map<TestIdentifier, Start> running = new ConcurrentHashMap<>();
+    private TestPlan plan;
 
     EventListener(Consumer<Event> events) {
         this.events = events;
+    }
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan started) {
+        plan = started;
     }
 
     @Override
@@ -66,11 +73,17 @@ final class EventListener implements TestExecutionListener {
     private void aborted(TestIdentifier test, Throwable cause) {
         if (!(cause instanceof Tier.NotInTierException other)) {
             executionSkipped(test, String.valueOf(cause.getMessage()).replace("Assumption failed: ", ""));
-        } else if (other.needsSystemTier() && !test.getTags().contains(TestTag.create(Tier.SYSTEM_CASES))) {
+        } else if (other.needsSystemTier() && !hasSystemCases(test)) {
             failed(test, new AssertionError("no tier runs this case; add @Tag(Tier.SYSTEM_CASES)", cause));
         } else {
             events.accept(new Event(Kind.OTHER_TIER, name(test), ""));
         }
+    }
+
+    /** The tests of a parameterized class do not inherit its tags. */
+    private boolean hasSystemCases(TestIdentifier test) {
+        return test.getTags().contains(TestTag.create(Tier.SYSTEM_CASES))
+                || plan.getParent(test).filter(this::hasSystemCases).isPresent();
     }
 
     private void failed(TestIdentifier test, Throwable cause) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 final class Report {
     private static final int PROGRESS_STEPS = 20;
     private static final int SLOWEST_CLASSES = 5;
+    private static final int MAX_FAILURES = 20;
     private static final int MAX_FAILURE_LINES = 100;
 
     private record Timing(String test, long millis) {}
@@ -34,6 +36,7 @@ final class Report {
     private final Map<String, Set<String>> skippedByReason = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
     private final List<Timing> timings = new ArrayList<>();
+    private final Set<Job> failedJobs = new HashSet<>();
     private int finishedJobs;
     private int passed;
     private int skipped;
@@ -68,7 +71,9 @@ final class Report {
                                 ? "\nThe rest is in " + directory.resolve("failures.txt")
                                 : "")
                         + "\nOutput of the class, if any: " + logOf(job));
-                out.println("FAILED " + event.test());
+                if (failedJobs.add(job)) {
+                    out.println("FAILED " + event.test());
+                }
             }
             case TIME -> {
                 if (!event.test().contains("#")) {
@@ -97,7 +102,10 @@ final class Report {
             out.println("\nSkipped: " + reason);
             tests.forEach(test -> out.println("  " + test));
         });
-        failures.forEach(failure -> out.println("\n" + failure));
+        failures.stream().limit(MAX_FAILURES).forEach(failure -> out.println("\n" + failure));
+        if (failures.size() > MAX_FAILURES) {
+            out.println("\nThe other failures are in " + directory.resolve("failures.txt"));
+        }
         out.println("\nThe tests took " + elapsed() + ". Their output and results are in " + directory);
         out.println(passed + " passed, " + failures.size() + " failed, " + skipped + " skipped");
         return failures.isEmpty() && finishedJobs == jobs;

@@ -83,17 +83,19 @@ class TestRunnerTest {
     void parameterizedNestedAndDynamicTestsAreFound() throws Exception {
         compile("StoresTest",
                 """
-                        @Nested @org.junit.jupiter.params.ParameterizedClass @org.junit.jupiter.params.provider.ValueSource(ints = {1, 2})
+                        @Nested @Tag(Tier.SYSTEM_CASES)
+                        @org.junit.jupiter.params.ParameterizedClass @org.junit.jupiter.params.provider.ValueSource(ints = {1, 2})
                         class OnStore {
                             @org.junit.jupiter.params.Parameter int store;
-                            @Test void onEach() {}
+                            @Test void onEach() { if (store == 2) Tier.requireSystem(); }
                             @Test @Tag(Tier.SYSTEM) void inRealTime() {}
                         }
                         """);
-        compile("ScriptsTest",
-                "@TestFactory DynamicTest scripts() { return DynamicTest.dynamicTest(\"a\", () -> {}); }");
-        assertEquals(List.of("onEach", "onEach", "scripts"), passed("default", ""));
-        assertEquals(List.of("inRealTime", "inRealTime"), passed("system", ""));
+        compile("ScriptsTest", """
+                @TestFactory DynamicTest scripts() { return DynamicTest.dynamicTest("a", () -> {}); }
+                """);
+        assertEquals(List.of("onEach", "scripts"), passed("default", ""));
+        assertEquals(List.of("inRealTime", "inRealTime", "onEach", "onEach"), passed("system", ""));
     }
 
     @Test

@@ -12,13 +12,16 @@ import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.testing.Tier;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Counts at their bounds; the rows are set there by hand. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 class LimitsTest {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is used is exact, and limits hold, through crashes, restarts, counts and views of the past. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(TestStore.class)
 class UsageTest {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 
 /** The contract of a store, with transactions and views taken from two active servers in turn. {@link SharedPostgresTest} is the short test. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SharedPostgresTxnRunnerTest implements TxnRunnerConformance {
     @Override
     public StoreUnderTest open() {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * count of a change behind "= ", a failure behind "! ". EXPLAIN makes plans part of the scripts. Every script begins with
  * the tree of {@link #plantTree}. {@code -Drewrite=true} writes the present answers into the scripts; read the diff.
  */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(value = TestStore.class, mode = EnumSource.Mode.EXCLUDE, names = "KV") // REGIONS is the same store, with more of it
 @Tag(Tier.INTEGRATION)

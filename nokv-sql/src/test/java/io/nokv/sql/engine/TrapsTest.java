@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Where a SQL engine on Calcite usually goes wrong, one story each. */
+@Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
 @EnumSource(value = TestStore.class, mode = EnumSource.Mode.EXCLUDE, names = "KV") // REGIONS is the same store, with more of it
 final class TrapsTest {

@@ -7,6 +7,7 @@ import java.lang.classfile.AttributedElement;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,13 +42,14 @@ record CompiledTest(String topLevelClass, String name, Set<String> tags, List<Me
             return;
         }
         CompiledTest shared = enclosing;
-        for (ClassModel type : hierarchy) {
+        List<ClassModel> types = hierarchy.stream().flatMap(type -> withInterfaces(graph, type)).distinct().toList();
+        for (ClassModel type : types) {
             shared = shared.with("", type, type.methods().stream()
                     .filter(method -> method.methodName().stringValue().startsWith("<") || has(method, FIXTURES))
                     .map(method -> CallGraph.of(type, method)).toList());
         }
         int before = tests.size();
-        for (ClassModel type : hierarchy) {
+        for (ClassModel type : types) {
             for (MethodModel method : type.methods()) {
                 if (has(method, TESTS)) {
                     tests.add(shared.with(method.methodName().stringValue(), method,
@@ -65,6 +67,12 @@ record CompiledTest(String topLevelClass, String name, Set<String> tags, List<Me
         if (tests.size() == before && extendsLibrary && shared.topLevelClass().endsWith("Test")) {
             tests.add(shared.with("(inherited)", hierarchy.getFirst(), List.of()));
         }
+    }
+
+    private static Stream<ClassModel> withInterfaces(CallGraph graph, ClassModel type) {
+        return Stream.concat(Stream.of(type),
+                type.interfaces().stream().map(ClassEntry::asInternalName).filter(graph::isTestCode)
+                        .flatMap(name -> withInterfaces(graph, graph.hierarchy(name).getFirst())));
     }
 
     private static List<String> members(ClassModel type) {

@@ -3,18 +3,14 @@ package io.nokv.sim.arch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.testing.Delays;
 import io.nokv.testing.SourceTree;
-import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Habits of the house that class files do not show. */
@@ -31,7 +27,6 @@ class SourceTreeTest {
             "while \\(.*\\) \\{\\s*Delays\\.preempt\\(\\);\\s*}",
             "while \\((!|.* [!=<>]=? ).*\\) \\{\\s*assert(True|False|Null)\\([^;]*;\\s*}",
             "new (CountDownLatch|Semaphore|CompletableFuture)(<\\w*>)?\\(\\d*\\)\\s*\\.(await|tryAcquire|get|completeOnTimeout)\\([^)]"));
-    private static final Pattern TIER_TAG = Pattern.compile("@Tag\\((\"slow\"|Tier\\.(SLOW|SYSTEM|CLUSTER))\\)");
     private static final Path TEST_SUPPORT = Path.of("io/nokv/testing");
     private static final Path HERE = Path.of("io/nokv/sim/arch");
 
@@ -96,29 +91,6 @@ class SourceTreeTest {
                 "new CountDownLatch(1).await(50, MILLISECONDS);")) {
             assertTrue(SLEEP_OR_SPIN.matcher(code).find(), code);
         }
-    }
-
-    /** A fixed delay belongs to a test of a longer tier, to a measurement, or to a fixture that only such tests use. */
-    @Test
-    void onlySlowTestsHaveFixedDelays() {
-        Set<Path> slow = tests().filter(file -> TIER_TAG.matcher(House.read(file)).find()).collect(Collectors.toSet());
-        Set<Path> slowPackages = slow.stream().map(Path::getParent).collect(Collectors.toSet());
-        assertEquals(List.of(), tests().filter(file -> House.read(file).contains("Delays.hold("))
-                .filter(file -> !file.toString().endsWith("Measurement.java"))
-                .filter(file -> file.toString().endsWith("Test.java")
-                        ? !slow.contains(file)
-                        : !slowPackages.contains(file.getParent()) && !isImportedOnlyBy(slow, file))
-                .map(SourceTreeTest::shown).toList(), "use io.nokv.testing.Await");
-    }
-
-    /** Returns whether the package of a fixture is used, and only by files among {@code allowed}. */
-    private static boolean isImportedOnlyBy(Set<Path> allowed, Path fixture) {
-        String directory = fixture.getParent().toString();
-        String prefix = directory.substring(directory.lastIndexOf("/java/") + "/java/".length()).replace('/', '.');
-        List<Path> users = tests().filter(file -> file.getParent().equals(fixture.getParent())
-                ? file.toString().endsWith("Test.java")
-                : House.read(file).contains("import " + prefix + ".")).toList();
-        return !users.isEmpty() && allowed.containsAll(users);
     }
 
     @Test

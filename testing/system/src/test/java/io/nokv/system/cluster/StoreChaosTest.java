@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * operator splits, merges and moves regions and changes their leaders. Afterwards all replicas are compared. Half an hour:
  * {@code ./nokv test --all StoreChaosTest -Dnokv.chaos.seconds=1800}.
  */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.CLUSTER)
 class StoreChaosTest {
     private static final int BRANCHES = 6;
     private static final int STORES = 5;
@@ -44,7 +44,6 @@ class StoreChaosTest {
     private String last = "nothing";
 
     @Test
-    @Tag("cluster")
     void theBankAndTheRingsHoldThroughEveryStorm() throws InterruptedException {
         long seconds = Long.getLong("nokv.chaos.seconds", Tier.size(5, 30));
         Long fixed = Long.getLong("nokv.seed", Long.getLong("nokv.seeds"));
