@@ -203,7 +203,7 @@ class JournalSqlTest {
         run(root, "INSERT INTO files (path) VALUES ('/pub/b')",
                 "INSERT INTO files (path, size, xattrs, location) VALUES ('/hid/a', 1, '{\"user.a\": \"secret\"}', 's3://secret/x')",
                 "UPDATE files SET path = '/pub/a', xattrs = '{}', location = 's3://open/x', size = 1 WHERE path = '/hid/a'");
-        String all = run(user("dee", "SELECT ON DIRECTORY '/pub'"), "SELECT * FROM changes");
+        String all = run(user("pia", "SELECT ON DIRECTORY '/pub'"), "SELECT * FROM changes");
         assertTrue(all.contains("s3://open/x") && !all.contains("secret"), all);
         assertEquals("s3://secret/x", run(root, "SELECT DISTINCT old_location FROM changes WHERE path = '/pub/a'"));
     }
