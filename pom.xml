@@ -56,7 +56,7 @@
     <nokv.commit>unknown</nokv.commit>
     <!-- True where nobody needs the driver in one file: what the launcher builds for itself. -->
     <driver.jar.skip>false</driver.jar.skip>
-    <!-- False where the Hadoop file system is needed in one jar: in the packages, the slow tests and the Spark benchmark. -->
+    <!-- False where the Hadoop file system is needed in one jar: in the packages, the system tests and the Spark benchmark. -->
     <hadoop.jar.skip>true</hadoop.jar.skip>
 
     <archunit.version>1.5.1</archunit.version>

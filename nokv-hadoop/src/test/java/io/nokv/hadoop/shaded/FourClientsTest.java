@@ -27,7 +27,6 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /** Hadoop, Python, the S3 gateway and FUSE see the same bytes, on three nodes with users and TLS, and with the blobs in MinIO. */
 @Tag(Tier.CLUSTER)
-@Tag(Tier.SLOW)
 class FourClientsTest {
     private static final String USER = "ada";
     private static final String GATEWAY_USER = "gateway";

@@ -57,7 +57,7 @@ final class PythonSession implements AutoCloseable {
     static Path hadoopJar() {
         Path jar = Path.of(System.getProperty("hadoop.jar", "missing"));
         if (!Files.exists(jar)) {
-            Tools.skipOrFail("the shaded jar is not built; run ./nokv test --all");
+            Tools.skipOrFail("the shaded jar is not built; run ./nokv test --system");
         }
         return jar;
     }
