@@ -3,10 +3,7 @@ package io.nokv.testing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * The location of the source tree. Tests name its files by their paths from the root, because the tests of several modules can share a JVM and
- * therefore a working directory.
- */
+/** The location of the source tree. Tests name its files by their paths from the root, so that they can move between modules. */
 public final class SourceTree {
     /** The absolute path of the directory that has the launcher and the parent pom. */
     public static final Path ROOT = findRoot();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LateCommitTest {
     private static final Duration RESULT_LIFETIME = Duration.ofMinutes(15);
 
-    /** What the network does to transactions. */
+    /** The network faults that a transaction can meet. */
     private enum Loss {
         NONE, REQUESTS, RESPONSES
     }
