@@ -60,21 +60,30 @@ public final class RootEventsService extends RootEventsImplBase {
         return log.revision();
     }
 
-    /** All that the tail has. */
+    /** Returns all events that the tail has. A node without a replica waits for some seconds while the root's leader is unknown or changes. */
     List<RootEvent> retained() {
-        if (hasReplica()) {
-            catchUp();
-            return log.after(0, Integer.MAX_VALUE);
+        long startNanos = ports.clock().monotonicNanos();
+        while (!hasReplica()) {
+            try {
+                return retainedAtLeader();
+            } catch (StatusRuntimeException e) {
+                if (e.getStatus().getCode() != Status.Code.UNAVAILABLE || host.isClosing()
+                        || ports.clock().monotonicNanos() - startNanos > KEEP_ALIVE_NANOS) {
+                    throw new NokvException(FailureCode.OVERLOADED,
+                            "cannot read the cluster events: " + e.getStatus().getDescription(), e);
+                }
+            }
+            ports.scheduler().pause(POLL_NANOS);
         }
+        catchUp();
+        return log.after(0, Integer.MAX_VALUE);
+    }
+
+    private List<RootEvent> retainedAtLeader() {
         List<RootEvent> events = new ArrayList<>();
-        try {
-            atLeader().withDeadlineAfter(Nodes.COORDINATOR_MILLIS, TimeUnit.MILLISECONDS)
-                    .watchRootEvents(WatchRootEventsRequest.newBuilder().setFromOldest(true).setOnce(true).build())
-                    .forEachRemaining(page -> page.getEventsList().forEach(event -> events.add(eventOf(event))));
-        } catch (StatusRuntimeException e) {
-            throw new NokvException(FailureCode.OVERLOADED,
-                    "cannot read the cluster events: " + e.getStatus().getDescription(), e);
-        }
+        atLeader().withDeadlineAfter(Nodes.COORDINATOR_MILLIS, TimeUnit.MILLISECONDS)
+                .watchRootEvents(WatchRootEventsRequest.newBuilder().setFromOldest(true).setOnce(true).build())
+                .forEachRemaining(page -> page.getEventsList().forEach(event -> events.add(eventOf(event))));
         return events;
     }
 
