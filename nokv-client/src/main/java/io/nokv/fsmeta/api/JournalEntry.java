@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.api;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,41 @@ public record JournalEntry(long id, long version, Kind kind, Cause cause, String
             bytes += 12 + xattr.name().length() + xattr.value().length;
         }
         return bytes;
+    }
+
+    /**
+     * Returns the names of the fields that differ between the two states, and {@code path} for a rename. The ctime is omitted, because every change sets
+     * it. Extended attributes that were too large to record count as changed.
+     *
+     * @return null unless the change has both states
+     */
+    public @Nullable List<String> changedFields() {
+        if (before == null || after == null) {
+            return null;
+        }
+        Attributes a = before.attributes();
+        Attributes b = after.attributes();
+        List<String> fields = new ArrayList<>();
+        addIf(kind == Kind.RENAME, "path", fields);
+        addIf(a.size() != b.size(), "size", fields);
+        addIf(a.mode() != b.mode(), "mode", fields);
+        addIf(a.uid() != b.uid(), "uid", fields);
+        addIf(a.gid() != b.gid(), "gid", fields);
+        addIf(a.linkCount() != b.linkCount(), "link_count", fields);
+        addIf(a.atimeNs() != b.atimeNs(), "atime", fields);
+        addIf(a.mtimeNs() != b.mtimeNs(), "mtime", fields);
+        addIf(before.xattrs() == null || !before.xattrs().equals(after.xattrs()), "xattrs", fields);
+        addIf(!before.location().equals(after.location()), "location", fields);
+        addIf(!before.versionId().equals(after.versionId()), "version_id", fields);
+        addIf(!before.etag().equals(after.etag()), "etag", fields);
+        addIf(!before.checksum().equals(after.checksum()), "checksum", fields);
+        return fields;
+    }
+
+    private static void addIf(boolean differs, String field, List<String> fields) {
+        if (differs) {
+            fields.add(field);
+        }
     }
 
     public byte @Nullable [] path() {

@@ -111,7 +111,7 @@ public final class Catalog {
         List<SqlCatalog.Table> tables = new ArrayList<>();
         for (NamespaceTable table : NamespaceTable.values()) {
             List<Column> columns = new ArrayList<>();
-            for (TableColumn column : table.columns()) {
+            for (TableColumn column : TableColumn.ordinary(table.columns())) {
                 columns.add(column.shown(table.tableName()));
             }
             List<String> key = columns.stream().limit(table.keyColumns()).map(Column::label).toList();
@@ -160,7 +160,7 @@ public final class Catalog {
         private RelDataType rowType(RelDataTypeFactory types) {
             RelDataTypeFactory.Builder row = types.builder();
             for (TableColumn column : table.columns()) {
-                row.add(column.name(), column.type(types));
+                row.add(column.fieldName(), column.type(types));
             }
             return row.build();
         }

@@ -3,6 +3,7 @@ package io.nokv.sql.catalog;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.sql.type.Datum;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param toObject makes a {@code jsonb} object of strings
  * @param toAttributes makes the {@code jsonb} object of extended attributes
+ * @param toArray makes a {@code text[]}
  */
 public record ChangeRow(JournalEntry change, Function<Map<String, @Nullable String>, Datum> toObject,
-        Function<Map<String, @Nullable String>, Datum> toAttributes) {
+        Function<Map<String, @Nullable String>, Datum> toAttributes, Function<List<String>, Datum> toArray) {
+    @Nullable
+    Datum changedFields() {
+        List<String> fields = change.changedFields();
+        return fields == null ? null : toArray.apply(fields);
+    }
+
     @Nullable
     Datum details() {
         return change.details().isEmpty() ? null : toObject.apply(new HashMap<>(change.details()));

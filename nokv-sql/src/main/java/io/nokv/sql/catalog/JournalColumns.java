@@ -66,6 +66,9 @@ final class JournalColumns {
         columns.addAll(state("old_", " before the transaction", JournalEntry::before));
         columns.add(json("details", "Further facts, such as the grantee of a grant",
                 (_, row) -> ((ChangeRow) row).details()));
+        columns.add(TableColumn.of("changed_fields", Column.Type.TEXT_ARRAY, 0, 0, true)
+                .described("Fields that differ between the two states", (_, row) -> ((ChangeRow) row).changedFields())
+                .asSystem());
         return columns;
     }
 

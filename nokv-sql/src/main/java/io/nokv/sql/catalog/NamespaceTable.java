@@ -267,7 +267,8 @@ public enum NamespaceTable {
     public static SqlTypeName typeOfColumn(String name) {
         for (NamespaceTable table : values()) {
             int index = table.column(name.toLowerCase(Locale.ROOT));
-            if (index >= 0 && table != FILES && table != CONTENTS && table != EXTENTS && !table.yieldsToViews()) {
+            if (index >= 0 && !table.columns().get(index).isSystem() && table != FILES && table != CONTENTS
+                    && table != EXTENTS && !table.yieldsToViews()) {
                 return table.columns().get(index).type();
             }
         }

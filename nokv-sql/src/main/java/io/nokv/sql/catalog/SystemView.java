@@ -37,7 +37,8 @@ final class SystemView extends AbstractTable implements TranslatableTable {
 
     /** For DatabaseMetaData. */
     static SqlCatalog.Table shown(TableFunction function) {
-        List<Column> columns = function.columns().stream().map(column -> column.shown(name(function))).toList();
+        List<Column> columns = TableColumn.ordinary(function.columns()).stream()
+                .map(column -> column.shown(name(function))).toList();
         return new SqlCatalog.Table(name(function), "VIEW", function.remarks(), columns, List.of());
     }
 
@@ -50,7 +51,7 @@ final class SystemView extends AbstractTable implements TranslatableTable {
     public RelDataType getRowType(RelDataTypeFactory types) {
         RelDataTypeFactory.Builder row = types.builder();
         for (TableColumn column : function.columns()) {
-            row.add(column.name(), column.type(types));
+            row.add(column.fieldName(), column.type(types));
         }
         return row.build();
     }

@@ -2,6 +2,7 @@ package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.type.NamedType;
+import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -13,13 +14,23 @@ import org.apache.calcite.sql.type.SqlTypeName;
  * @param type OTHER if only {@code id} describes it
  * @param precision length of VARCHAR and VARBINARY, fraction digits of TIMESTAMP, digits of DECIMAL, else 0
  * @param reader takes the value out of one source row; null in a temporary table
+ * @param isSystem see {@link #asSystem}
  */
 public record TableColumn(String name, SqlTypeName type, int precision, boolean nullable, String remarks, Reader reader,
-        Column.Type id, int scale) {
+        Column.Type id, int scale, boolean isSystem) {
+    /** The prefix of a system column's name in Calcite's row type. It keeps the column out of Calcite's own name resolution. */
+    private static final String SYSTEM_PREFIX = "nokv$";
+
     /** Reads one value, in the form that {@link Column.Type} says. */
     public interface Reader {
         /** @param source what the namespace handed out: an Entry, Attributes, ... as the table says */
         Object read(String mount, Object source);
+    }
+
+    /** Creates an ordinary column. */
+    public TableColumn(String name, SqlTypeName type, int precision, boolean nullable, String remarks, Reader reader,
+            Column.Type id, int scale) {
+        this(name, type, precision, nullable, remarks, reader, id, scale, false);
     }
 
     TableColumn(String name, SqlTypeName type, int precision, boolean nullable, String remarks, Reader reader) {
@@ -54,11 +65,39 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
     }
 
     TableColumn described(String newRemarks, Reader newReader) {
-        return new TableColumn(name, type, precision, nullable, newRemarks, newReader, id, scale);
+        return new TableColumn(name, type, precision, nullable, newRemarks, newReader, id, scale, isSystem);
     }
 
     TableColumn asNullable() {
-        return new TableColumn(name, type, precision, true, remarks, reader, id, scale);
+        return new TableColumn(name, type, precision, true, remarks, reader, id, scale, isSystem);
+    }
+
+    /**
+     * Returns this column as a system column. {@code *}, whole rows and the catalogs omit it, and any other column of the same name takes precedence, so
+     * adding one changes no existing query. It must follow all ordinary columns of its table.
+     */
+    TableColumn asSystem() {
+        return new TableColumn(name, type, precision, nullable, remarks, reader, id, scale, true);
+    }
+
+    /** Returns the name of this column in Calcite's row type. */
+    public String fieldName() {
+        return isSystem ? systemField(name) : name;
+    }
+
+    /** Returns the name that a system column has in Calcite's row type. */
+    public static String systemField(String column) {
+        return SYSTEM_PREFIX + column;
+    }
+
+    /** Returns whether a field of Calcite's row type is a system column. */
+    public static boolean isSystemField(String field) {
+        return field.startsWith(SYSTEM_PREFIX);
+    }
+
+    /** Returns the columns that are not system columns. */
+    public static List<TableColumn> ordinary(List<TableColumn> columns) {
+        return columns.stream().filter(column -> !column.isSystem).toList();
     }
 
     /** Calcite's type of this column. */

@@ -1,6 +1,7 @@
 package io.nokv.sql.composite;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.typing.TypedCall;
@@ -138,6 +139,9 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
             operands.set(0, new SqlIdentifier(List.of(table.getFirst(), witness.getName()), position));
         }
         for (String column : row.getFieldNames()) {
+            if (TableColumn.isSystemField(column)) {
+                continue;
+            }
             operands.add(SqlLiteral.createCharString(column, position));
             operands.add(new SqlIdentifier(List.of(table.getFirst(), column), position));
         }

@@ -100,8 +100,9 @@ final class ChangeTarget {
         return temporary != null ? temporary.name() : Objects.requireNonNull(table).tableName();
     }
 
+    /** Returns the columns without the system columns. */
     List<TableColumn> columns() {
-        return temporary != null ? temporary.columns() : Objects.requireNonNull(table).columns();
+        return temporary != null ? temporary.columns() : TableColumn.ordinary(Objects.requireNonNull(table).columns());
     }
 
     private boolean isOfAllMounts() {
@@ -180,7 +181,7 @@ final class ChangeTarget {
     }
 
     private Stream<TableColumn> assignable() {
-        return Stream.concat(columns().stream(),
+        return Stream.concat((table == null ? columns() : table.columns()).stream(),
                 table == NamespaceTable.FILES ? ContentColumn.TARGETS.stream() : Stream.empty());
     }
 
@@ -230,7 +231,7 @@ final class ChangeTarget {
         if (table == null || !column.name().startsWith(Change.UNCHANGED)) {
             return value(value, column, false);
         }
-        TableColumn readOnly = columns().stream().filter(each -> column.name().equals(Change.UNCHANGED + each.name()))
+        TableColumn readOnly = assignable().filter(each -> column.name().equals(Change.UNCHANGED + each.name()))
                 .findFirst().orElseThrow();
         return SqlStdOperatorTable.IS_NOT_DISTINCT_FROM.createCall(value.getParserPosition(), column(readOnly.name()),
                 TreeRewriter.cast(value(value, readOnly, false), readOnly));

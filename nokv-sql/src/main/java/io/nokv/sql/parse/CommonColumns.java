@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +107,7 @@ final class CommonColumns {
     }
 
     /**
-     * Replaces USING and NATURAL with ON where Calcite would compare the wrong column. It takes the first table of each side, whose column a
+     * Replaces USING and NATURAL with ON where Calcite would compare a system column or the wrong column. It takes the first table of each side, whose column a
      * RIGHT or FULL JOIN may have set to NULL. Requires that the query is validated, because a star needs the original join.
      */
     static void rejoin(@Nullable SqlNode from, SqlValidatorImpl validator) {
@@ -118,6 +119,10 @@ final class CommonColumns {
         List<SqlNode> equalities = new ArrayList<>();
         boolean needed = false;
         for (String name : Objects.requireNonNullElse(validator.usingNames(join), List.<String>of())) {
+            if (TableColumn.isSystemField(name)) {
+                needed = true;
+                continue;
+            }
             Source left = columns.source(join.getLeft(), name);
             Source right = columns.source(join.getRight(), name);
             if (left == null || right == null) {

@@ -28,8 +28,9 @@ import org.apache.calcite.sql.validate.SqlValidatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolution of the {@linkplain ContentColumn content columns}. A name that no other column has becomes a call of {@link FunctionOperator#CONTENT_OF} on the mount and
- * the inode of a row of {@code files}. The mount analysis then adds the version of that row. The tree is changed in place, because scopes refer to it.
+ * The resolution of the names that no ordinary column has. A {@linkplain ContentColumn content column} becomes a call of {@link FunctionOperator#CONTENT_OF}
+ * on the mount and the inode of a row of {@code files}, to which the mount analysis adds the version of that row. Any other system column becomes its
+ * {@linkplain SystemFields field}. The tree is changed in place, because scopes refer to it.
  */
 final class ContentColumns {
     private final SqlValidatorImpl validator;
@@ -135,6 +136,10 @@ final class ContentColumns {
     }
 
     private @Nullable SqlNode read(SqlIdentifier name) {
+        SqlNode field = name.isSimple() && aliases.contains(name.getSimple()) ? null : SystemFields.find(name, scope);
+        if (field != null) {
+            return field;
+        }
         ContentColumn column = name.names.size() > 2 ? null : ContentColumn.named(name.names.getLast());
         String table = column == null || name instanceof OfJoinedTable ? null : tableOf(name);
         if (column == null || table == null) {

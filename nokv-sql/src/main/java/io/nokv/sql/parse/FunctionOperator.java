@@ -87,7 +87,7 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
             RelDataTypeFactory types = binding.getTypeFactory();
             RelDataTypeFactory.Builder row = types.builder();
             for (TableColumn column : function.columns()) {
-                row.add(column.name(), column.type(types));
+                row.add(column.fieldName(), column.type(types));
             }
             return row.build();
         };

@@ -12,6 +12,7 @@ import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import org.apache.calcite.config.CalciteConnectionConfigImpl;
 import org.apache.calcite.config.CalciteConnectionProperty;
@@ -32,6 +33,7 @@ import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.AggregatingScope;
+import org.apache.calcite.sql.validate.SelectScope;
 import org.apache.calcite.sql.validate.SqlConformanceEnum;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
@@ -142,6 +144,26 @@ public final class SqlGrammar {
             NestedLaterals.extendScopes(select, this);
             super.validateSelect(select, targetRowType);
             CommonColumns.rejoin(select.getFrom(), this);
+        }
+
+        @Override
+        protected RelDataType validateSelectList(SqlNodeList items, SqlSelect select, RelDataType targetRowType) {
+            return super.validateSelectList(withoutSystemFields(items, select), select, targetRowType);
+        }
+
+        @Override
+        public SqlNodeList expandStar(SqlNodeList items, SqlSelect select, boolean includeSystemVars) {
+            return super.expandStar(withoutSystemFields(items, select), select, includeSystemVars);
+        }
+
+        private SqlNodeList withoutSystemFields(SqlNodeList items, SqlSelect select) {
+            SelectScope scope = Objects.requireNonNull(getRawSelectScope(select));
+            List<SqlNode> expanded = scope.getExpandedSelectList();
+            SqlNodeList result = SystemFields.expandStars(items, scope,
+                    star -> super.expandStar(SqlNodeList.of(star), select, false));
+            // Calcite takes each expansion for the whole select list.
+            scope.setExpandedSelectList(expanded);
+            return result;
         }
 
         @Override

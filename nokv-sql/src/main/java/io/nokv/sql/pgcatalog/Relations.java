@@ -139,7 +139,8 @@ final class Relations {
         for (NamespaceTable table : NamespaceTable.values()) {
             for (Schema schema : schemas) {
                 Relation relation = new Relation(oid, schema, table.tableName(), Kind.TABLE, table.remarks(),
-                        attributes(table.columns(), column -> initial(table, schema, column)), access(table, schema),
+                        attributes(TableColumn.ordinary(table.columns()), column -> initial(table, schema, column)),
+                        access(table, schema),
                         null);
                 Relation key = Relation.ofIndex(oid + 1, table.tableName() + "_pk", new Index(relation,
                         IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true, true, true, null));

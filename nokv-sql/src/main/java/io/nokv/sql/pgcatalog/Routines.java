@@ -1,6 +1,7 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.expr.DataTypes;
@@ -74,7 +75,8 @@ final class Routines {
                         function.parameters().stream()
                                 .map(each -> new Parameter(each.name(), CatalogType.of(each.type()))).toList(),
                         CatalogType.get("record"),
-                        function.columns().stream().map(each -> new Parameter(each.name(), CatalogType.of(each.type())))
+                        TableColumn.ordinary(function.columns()).stream()
+                                .map(each -> new Parameter(each.name(), CatalogType.of(each.type())))
                                 .toList(),
                         function.remarks());
             }

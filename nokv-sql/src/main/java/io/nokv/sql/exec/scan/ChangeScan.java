@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.catalog.ChangeRow;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.Cursor;
@@ -13,6 +15,7 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.bounds.ChangeBounds;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.json.Jsonb;
 import java.util.Iterator;
@@ -66,7 +69,8 @@ public record ChangeScan(KeyBounds mounts, ChangeBounds bounds, List<TableColumn
             @Override
             public @Nullable Object next() {
                 return changes.next() instanceof JournalEntry change
-                        ? new ChangeRow(change, Jsonb::ofTexts, texts -> Jsonb.ofTexts(texts).asAttributes())
+                        ? new ChangeRow(change, Jsonb::ofTexts, texts -> Jsonb.ofTexts(texts).asAttributes(),
+                                texts -> ArrayValue.of(DataTypes.of(Column.Type.TEXT), texts))
                         : null;
             }
 

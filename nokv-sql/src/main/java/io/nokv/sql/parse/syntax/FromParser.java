@@ -1,5 +1,8 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
@@ -12,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
 import org.apache.calcite.sql.SqlCall;
@@ -354,7 +358,36 @@ final class FromParser {
     private SqlNode withAlias(SqlNode item, List<SqlNode> alias) {
         List<SqlNode> operands = new ArrayList<>(List.of(item));
         operands.addAll(alias);
+        if (alias.size() > 1) {
+            // A list of column names covers only the ordinary columns, but Calcite needs a name for each field.
+            SqlParserPos position = item.getParserPosition();
+            if (isTableWithSystemColumns(item)) {
+                operands.set(0, Calls.select(position, List.of(SqlIdentifier.star(position)), item));
+            }
+            systemColumnsOfFunction(item)
+                    .forEach(column -> operands.add(new SqlIdentifier(column.fieldName(), position)));
+        }
         return SqlStdOperatorTable.AS.createCall(in.span(item.getParserPosition()), operands);
+    }
+
+    private static boolean isTableWithSystemColumns(SqlNode item) {
+        return item instanceof SqlSnapshot historical
+                ? isTableWithSystemColumns(historical.getTableRef())
+                : item instanceof SqlIdentifier name && Stream.of(NamespaceTable.values())
+                        .anyMatch(table -> table.tableName().equalsIgnoreCase(name.names.getLast())
+                                && table.columns().getLast().isSystem());
+    }
+
+    private static Stream<TableColumn> systemColumnsOfFunction(SqlNode item) {
+        if (!(item instanceof SqlCall call) || !call.isA(Set.of(SqlKind.LATERAL, SqlKind.COLLECTION_TABLE))) {
+            return Stream.empty();
+        }
+        return call.getKind() == SqlKind.LATERAL
+                ? systemColumnsOfFunction(call.operand(0))
+                : Stream.of(TableFunction.values())
+                        .filter(function -> function.name()
+                                .equalsIgnoreCase(call.<SqlCall>operand(0).getOperator().getName()))
+                        .flatMap(function -> function.columns().stream()).filter(TableColumn::isSystem);
     }
 
     /** Reads an optional alias. Returns the name of the table and then those of its columns. */

@@ -101,7 +101,8 @@ class SqlReferenceTest {
             if (line.contains("those of ")) {
                 columns.addAll(columnsOf(Page.of("docs/reference/sql/tables.md"), columns.removeLast()));
             }
-            assertEquals(function.columns().stream().map(TableColumn::name).toList(), columns, function.name());
+            assertEquals(TableColumn.ordinary(function.columns()).stream().map(TableColumn::name).toList(), columns,
+                    function.name());
         }
     }
 
