@@ -289,8 +289,9 @@ class ChangeSourceRequest(_message.Message):
         __slots__ = []
         def __init__(self) -> None: ...
     class Report(_message.Message):
-        __slots__ = ["compared_ms", "lag_ms", "memo", "problem", "release", "served", "token"]
+        __slots__ = ["compared_ms", "health", "lag_ms", "memo", "problem", "release", "served", "token"]
         COMPARED_MS_FIELD_NUMBER: _ClassVar[int]
+        HEALTH_FIELD_NUMBER: _ClassVar[int]
         LAG_MS_FIELD_NUMBER: _ClassVar[int]
         MEMO_FIELD_NUMBER: _ClassVar[int]
         PROBLEM_FIELD_NUMBER: _ClassVar[int]
@@ -298,13 +299,14 @@ class ChangeSourceRequest(_message.Message):
         SERVED_FIELD_NUMBER: _ClassVar[int]
         TOKEN_FIELD_NUMBER: _ClassVar[int]
         compared_ms: int
+        health: SourceHealthInfo
         lag_ms: int
         memo: str
         problem: str
         release: bool
         served: int
         token: int
-        def __init__(self, token: _Optional[int] = ..., lag_ms: _Optional[int] = ..., compared_ms: _Optional[int] = ..., served: _Optional[int] = ..., problem: _Optional[str] = ..., memo: _Optional[str] = ..., release: bool = ...) -> None: ...
+        def __init__(self, token: _Optional[int] = ..., lag_ms: _Optional[int] = ..., compared_ms: _Optional[int] = ..., served: _Optional[int] = ..., problem: _Optional[str] = ..., memo: _Optional[str] = ..., release: bool = ..., health: _Optional[_Union[SourceHealthInfo, _Mapping]] = ...) -> None: ...
     class Request(_message.Message):
         __slots__ = ["complete"]
         COMPLETE_FIELD_NUMBER: _ClassVar[int]
@@ -2316,8 +2318,39 @@ class SnapshotSubtreeRequest(_message.Message):
     ttl_ms: int
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
 
+class SourceHealthInfo(_message.Message):
+    __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]
+    class Problem(_message.Message):
+        __slots__ = ["fails_waits", "message", "path", "since_ms"]
+        FAILS_WAITS_FIELD_NUMBER: _ClassVar[int]
+        MESSAGE_FIELD_NUMBER: _ClassVar[int]
+        PATH_FIELD_NUMBER: _ClassVar[int]
+        SINCE_MS_FIELD_NUMBER: _ClassVar[int]
+        fails_waits: bool
+        message: str
+        path: str
+        since_ms: int
+        def __init__(self, path: _Optional[str] = ..., message: _Optional[str] = ..., since_ms: _Optional[int] = ..., fails_waits: bool = ...) -> None: ...
+    APPLIED_REQUEST_FIELD_NUMBER: _ClassVar[int]
+    COMPARED_REQUEST_FIELD_NUMBER: _ClassVar[int]
+    FAILED_REQUEST_FIELD_NUMBER: _ClassVar[int]
+    LAST_EVENT_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    MAINTAINS_ATIME_FIELD_NUMBER: _ClassVar[int]
+    PROBLEMS_FIELD_NUMBER: _ClassVar[int]
+    REJECTED_EVENTS_FIELD_NUMBER: _ClassVar[int]
+    REPAIRED_ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    applied_request: int
+    compared_request: int
+    failed_request: int
+    last_event_at_ms: int
+    maintains_atime: bool
+    problems: _containers.RepeatedCompositeFieldContainer[SourceHealthInfo.Problem]
+    rejected_events: int
+    repaired_entries: int
+    def __init__(self, last_event_at_ms: _Optional[int] = ..., rejected_events: _Optional[int] = ..., repaired_entries: _Optional[int] = ..., maintains_atime: bool = ..., problems: _Optional[_Iterable[_Union[SourceHealthInfo.Problem, _Mapping]]] = ..., applied_request: _Optional[int] = ..., compared_request: _Optional[int] = ..., failed_request: _Optional[int] = ...) -> None: ...
+
 class SourceInfo(_message.Message):
-    __slots__ = ["active", "address", "caught_up_at_ms", "compared_at_ms", "directory", "events", "follower", "last_complete_request", "last_request", "memo", "problem", "reports", "served", "token"]
+    __slots__ = ["active", "address", "caught_up_at_ms", "compared_at_ms", "directory", "events", "follower", "health", "last_complete_request", "last_request", "memo", "problem", "reports", "served", "token"]
     ACTIVE_FIELD_NUMBER: _ClassVar[int]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
     CAUGHT_UP_AT_MS_FIELD_NUMBER: _ClassVar[int]
@@ -2325,6 +2358,7 @@ class SourceInfo(_message.Message):
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     EVENTS_FIELD_NUMBER: _ClassVar[int]
     FOLLOWER_FIELD_NUMBER: _ClassVar[int]
+    HEALTH_FIELD_NUMBER: _ClassVar[int]
     LAST_COMPLETE_REQUEST_FIELD_NUMBER: _ClassVar[int]
     LAST_REQUEST_FIELD_NUMBER: _ClassVar[int]
     MEMO_FIELD_NUMBER: _ClassVar[int]
@@ -2339,6 +2373,7 @@ class SourceInfo(_message.Message):
     directory: int
     events: str
     follower: str
+    health: SourceHealthInfo
     last_complete_request: int
     last_request: int
     memo: str
@@ -2346,7 +2381,7 @@ class SourceInfo(_message.Message):
     reports: int
     served: int
     token: int
-    def __init__(self, directory: _Optional[int] = ..., address: _Optional[str] = ..., events: _Optional[str] = ..., follower: _Optional[str] = ..., active: bool = ..., caught_up_at_ms: _Optional[int] = ..., compared_at_ms: _Optional[int] = ..., problem: _Optional[str] = ..., last_request: _Optional[int] = ..., last_complete_request: _Optional[int] = ..., served: _Optional[int] = ..., token: _Optional[int] = ..., reports: _Optional[int] = ..., memo: _Optional[str] = ...) -> None: ...
+    def __init__(self, directory: _Optional[int] = ..., address: _Optional[str] = ..., events: _Optional[str] = ..., follower: _Optional[str] = ..., active: bool = ..., caught_up_at_ms: _Optional[int] = ..., compared_at_ms: _Optional[int] = ..., problem: _Optional[str] = ..., last_request: _Optional[int] = ..., last_complete_request: _Optional[int] = ..., served: _Optional[int] = ..., health: _Optional[_Union[SourceHealthInfo, _Mapping]] = ..., token: _Optional[int] = ..., reports: _Optional[int] = ..., memo: _Optional[str] = ...) -> None: ...
 
 class StatRequest(_message.Message):
     __slots__ = ["mount", "path", "version", "with_content", "with_xattrs"]

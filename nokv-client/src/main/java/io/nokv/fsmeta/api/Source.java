@@ -1,5 +1,8 @@
 package io.nokv.fsmeta.api;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A directory that a follower keeps equal to a bucket or a file tree. Times are milliseconds since 1970 by the server's clock, or 0 for never.
  *
@@ -7,14 +10,15 @@ package io.nokv.fsmeta.api;
  * @param events how the follower learns of changes
  * @param follower the name of the follower that claimed the source last
  * @param isActive whether the lease of that follower is running
- * @param caughtUpAtMillis every change that the follower had heard of by this time is in the directory
+ * @param caughtUpAtMillis every change that the follower had heard of by this time is in the directory, or is reported as a problem
  * @param comparedAtMillis the start of the last complete comparison
- * @param problem what the follower cannot do at present; empty if nothing
+ * @param problem the messages of the open problems, as far as they fit; empty if there is none
  * @param requests the requests to catch up
  * @param lease only for the follower that holds it; otherwise {@link Lease#NONE}
  */
 public record Source(long directory, String address, String events, String follower, boolean isActive,
-        long caughtUpAtMillis, long comparedAtMillis, String problem, Requests requests, Lease lease) {
+        long caughtUpAtMillis, long comparedAtMillis, String problem, Requests requests, Lease lease,
+        SourceHealth health) {
     public static final int MAX_PER_MOUNT = 1_000;
     /** The limit for the address and for the problem. */
     public static final int MAX_TEXT_BYTES = 4_096;
@@ -22,6 +26,13 @@ public record Source(long directory, String address, String events, String follo
     public static final int MAX_MEMO_BYTES = 16_384;
     public static final long MIN_LEASE_MILLIS = 3_000;
     public static final long MAX_LEASE_MILLIS = 3_600_000;
+    private static final int MAX_OBSTACLES = 3;
+
+    public Source(long directory, String address, String events, String follower, boolean isActive,
+            long caughtUpAtMillis, long comparedAtMillis, String problem, Requests requests, Lease lease) {
+        this(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, problem, requests,
+                lease, SourceHealth.UNKNOWN);
+    }
 
     /**
      * The numbers of requests, which count from 1.
@@ -44,11 +55,45 @@ public record Source(long directory, String address, String events, String follo
 
     public Source withLease(Lease other) {
         return new Source(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, problem,
-                requests, other);
+                requests, other, health);
     }
 
     public Source withProblem(String other) {
         return new Source(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, other,
-                requests, lease);
+                requests, lease, health);
+    }
+
+    /** Returns the open problems. A follower of release 0.4.0 reports only one message, without a path or a time. */
+    public List<SourceHealth.Problem> problems() {
+        return problem.isEmpty() || !health.problems().isEmpty()
+                ? health.problems()
+                : List.of(new SourceHealth.Problem("", problem, 0, false));
+    }
+
+    /** Returns whether the follower has done all it can for a {@link SourceChange.Request}. {@link #obstacle} then gives the outcome. */
+    public boolean isAnswered(long request, boolean isComplete) {
+        return isWorkedThrough(request, isComplete) || health.answers().failed() >= request;
+    }
+
+    private boolean isWorkedThrough(long request, boolean isComplete) {
+        return Math.max(requests.served(),
+                isComplete ? health.answers().compared() : health.answers().applied()) >= request;
+    }
+
+    /**
+     * Returns why a tree lacks changes from before an answered request, or null if it has them all.
+     *
+     * @param path the top of the tree, in the form of {@link SourceHealth.Problem#path}
+     */
+    public @Nullable String obstacle(long request, boolean isComplete, String path) {
+        if (requests.served() >= request) {
+            return null;
+        }
+        List<String> causes = health.problems().stream().filter(open -> open.failsWaits() && open.concerns(path))
+                .map(SourceHealth.Problem::message).distinct().limit(MAX_OBSTACLES).toList();
+        if (!causes.isEmpty()) {
+            return String.join("; ", causes);
+        }
+        return isWorkedThrough(request, isComplete) ? null : "the follower could not reach the source";
     }
 }

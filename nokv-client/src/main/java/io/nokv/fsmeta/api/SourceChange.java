@@ -19,12 +19,18 @@ public sealed interface SourceChange {
      * @param releases whether the lease ends now
      */
     record Report(long token, long lagMillis, long comparedMillis, long served, String problem, String memo,
-            boolean releases) implements SourceChange {}
+            boolean releases, SourceHealth health) implements SourceChange {
+        public Report(long token, long lagMillis, long comparedMillis, long served, String problem, String memo,
+                boolean releases) {
+            this(token, lagMillis, comparedMillis, served, problem, memo, releases, SourceHealth.UNKNOWN);
+        }
+    }
 
     /**
-     * Asks the follower to catch up with the present. It has done so once {@link Source.Requests#served} has reached the result's last request.
+     * Asks the follower to catch up with the present. It has done so once {@link Source.Requests#served} has reached the result's last request. The
+     * directory may also be one below a followed directory.
      *
-     * @param isComplete whether changes count whose events are missing; that may take a comparison
+     * @param isComplete whether changes count whose events are missing; that takes a comparison
      */
     record Request(boolean isComplete) implements SourceChange {}
 

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceHealth;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The row of a directory that follows a source. Mutable, and not thread-safe. The fields are those of {@link Source}.
@@ -15,6 +18,9 @@ import io.nokv.fsmeta.api.Source;
 public final class SourceRecord {
     /** Distinguishes a follower's token from the era of a subtree authority, which is a version. */
     public static final long TOKEN_FLAG = 1L << 62;
+
+    /** The version of a value that ends with the health. It belongs to data format 5. */
+    private static final int WITH_HEALTH = 2;
 
     private static final int SOURCE = 0;
     private static final int TOKEN = 1;
@@ -33,6 +39,7 @@ public final class SourceRecord {
     public long caughtUpAtMillis;
     public long comparedAtMillis;
     public Source.Requests requests = new Source.Requests(0, 0, 0);
+    public SourceHealth health = SourceHealth.UNKNOWN;
 
     private static ByteWriter start(long mount, int part) {
         return Keys.start(mount, Keys.MOUNT_GROUP, RowKind.SOURCE).u8(part);
@@ -70,22 +77,59 @@ public final class SourceRecord {
     /** Returns the source without its lease. */
     public Source source(long directory, long nowMillis) {
         return new Source(directory, address, events, follower, isActive(nowMillis), caughtUpAtMillis,
-                comparedAtMillis, problem, requests, Source.Lease.NONE);
+                comparedAtMillis, problem, requests, Source.Lease.NONE, health);
     }
 
     public byte[] encode() {
-        ByteWriter out = ValueHeader.write(RowKind.SOURCE);
+        boolean hasHealth = !health.equals(SourceHealth.UNKNOWN);
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE, hasHealth ? WITH_HEALTH : ValueHeader.VERSION);
         for (String text : new String[]{address, events, follower, problem, memo}) {
             out.bytes(text.getBytes(UTF_8));
         }
-        return out.varint(token).varint(reports).varint(reportedAtMillis).varint(leaseMillis).varint(caughtUpAtMillis)
+        out.varint(token).varint(reports).varint(reportedAtMillis).varint(leaseMillis).varint(caughtUpAtMillis)
                 .varint(comparedAtMillis).varint(requests.last()).varint(requests.lastComplete())
-                .varint(requests.served()).toBytes();
+                .varint(requests.served());
+        if (hasHealth) {
+            writeHealth(out);
+        }
+        return out.toBytes();
+    }
+
+    private void writeHealth(ByteWriter out) {
+        out.varint(health.lastEventAtMillis()).varint(health.rejectedEvents() + 1).varint(health.repairedEntries() + 1)
+                .u8(switch (health.accessTimes()) {
+                    case UNKNOWN -> 0;
+                    case MAINTAINED -> 1;
+                    case NOT_MAINTAINED -> 2;
+                }).varint(health.answers().applied()).varint(health.answers().compared())
+                .varint(health.answers().failed()).varint(health.problems().size());
+        for (SourceHealth.Problem open : health.problems()) {
+            out.bytes(open.path().getBytes(UTF_8)).bytes(open.message().getBytes(UTF_8)).varint(open.sinceMillis())
+                    .u8(open.failsWaits() ? 1 : 0);
+        }
+    }
+
+    private static SourceHealth readHealth(ByteReader in) {
+        long lastEvent = in.varint();
+        long rejected = in.varint() - 1;
+        long repaired = in.varint() - 1;
+        SourceHealth.AccessTimes accessTimes = switch (in.u8()) {
+            case 1 -> SourceHealth.AccessTimes.MAINTAINED;
+            case 2 -> SourceHealth.AccessTimes.NOT_MAINTAINED;
+            default -> SourceHealth.AccessTimes.UNKNOWN;
+        };
+        SourceHealth.Answers answers = new SourceHealth.Answers(in.varint(), in.varint(), in.varint());
+        List<SourceHealth.Problem> problems = new ArrayList<>();
+        for (long left = in.varint(); left > 0; left--) {
+            problems.add(new SourceHealth.Problem(new String(in.bytes(), UTF_8), new String(in.bytes(), UTF_8),
+                    in.varint(), in.u8() != 0));
+        }
+        return new SourceHealth(lastEvent, rejected, repaired, accessTimes, problems, answers);
     }
 
     public static SourceRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.SOURCE);
+        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_HEALTH);
         SourceRecord row = new SourceRecord();
         row.address = new String(in.bytes(), UTF_8);
         row.events = new String(in.bytes(), UTF_8);
@@ -99,7 +143,8 @@ public final class SourceRecord {
         row.caughtUpAtMillis = in.varint();
         row.comparedAtMillis = in.varint();
         row.requests = new Source.Requests(in.varint(), in.varint(), in.varint());
-        ValueHeader.end(in, version);
+        row.health = version >= WITH_HEALTH ? readHealth(in) : SourceHealth.UNKNOWN;
+        ValueHeader.end(in, version, WITH_HEALTH);
         return row;
     }
 }

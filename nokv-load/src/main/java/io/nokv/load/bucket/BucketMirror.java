@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.load.follow.Hints;
+import io.nokv.load.follow.IsolatedWrites;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.input.InputException;
 import io.nokv.load.list.ObjectKeys;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketMirror implements Mirror, TreeSource {
     private static final int KEYS_PER_STEP = 1_000;
+    /** Each check is a billed request. */
+    private static final long CHECK_MILLIS = 10_000;
     private static final int SORT_BYTES = 4 << 20;
     /** The memo of a source that has had a complete comparison. */
     private static final String COMPARED = "compared";
@@ -64,8 +68,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     /** The directories that may have become empty. They outlast a failure, because their files are then gone already. */
     private final Set<String> emptied = new HashSet<>();
     private volatile boolean isSparse = true;
-    private volatile String problem = "";
-    private volatile boolean hasNewProblem;
+    private long repaired;
 
     public BucketMirror(ObjectEntries objects, Context context, TemporarySpace scratch) {
         this.objects = objects;
@@ -74,6 +77,17 @@ public final class BucketMirror implements Mirror, TreeSource {
         this.options = context.options().withoutDelete();
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
         this.memo = context.memo();
+    }
+
+    /** A service that is down sends no events, which looks the same as a bucket without changes. */
+    @Override
+    public void checkSource() {
+        objects.s3().hasObjects(objects.source());
+    }
+
+    @Override
+    public long checkIntervalMillis() {
+        return CHECK_MILLIS;
     }
 
     @Override
@@ -102,6 +116,9 @@ public final class BucketMirror implements Mirror, TreeSource {
         for (int i = 0; i < keys.size(); i++) {
             String key = keys.get(i);
             String path = key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
+            if (found.get(i).isEmpty()) {
+                context.problems().forget(key);
+            }
             if (found.get(i).isEmpty() && !path.isEmpty() && TreePaths.problem(BytePaths.bytes(path)) == null) {
                 (key.endsWith("/") ? emptied : absent).add(path);
             }
@@ -152,27 +169,37 @@ public final class BucketMirror implements Mirror, TreeSource {
         if (items.isEmpty()) {
             return;
         }
-        Iterator<PathEntry> entries = objects.of(items).iterator();
-        try (PathList list = new PathList(scratch, SORT_BYTES, rejection -> note(rejection.cause()));
-                TreeWriter writer = new TreeWriter(context.namespace(), context.target(), options, this, counters)) {
+        Set<String> denied = ConcurrentHashMap.newKeySet();
+        Iterator<PathEntry> entries = objects.of(items, (item, failure) -> {
+            String key = BytePaths.of(objects.relativeKey(item));
+            denied.add(key);
+            context.problems().unread(key, false, String.valueOf(failure.getMessage()));
+        }).iterator();
+        List<PathEntry> sorted = new ArrayList<>();
+        try (PathList list = new PathList(scratch, SORT_BYTES,
+                rejection -> context.problems().skipped(rejection.path().replaceFirst("^/", ""), rejection.cause()))) {
             items.forEach(item -> ObjectKeys.add(list, edits.mount(), objects.relativeKey(item), entries.next()));
             list.check();
             list.read(edits.mount(), entry -> {
-                entry.listsXattrs = objects.hasDetails();
-                writer.accept(entry);
+                // An object whose details are denied keeps the stored ones.
+                entry.listsXattrs = objects.hasDetails() && !denied.contains(BytePaths.of(entry.path));
+                sorted.add(entry);
             });
-            writer.finish();
-        } catch (NamespaceException e) {
-            context.hints().defer(e);
-            note(String.valueOf(e.getMessage()));
         }
+        new IsolatedWrites<PathEntry>(context.problems(), part -> {
+            try (TreeWriter writer = new TreeWriter(context.namespace(), context.target(), options, this, counters)) {
+                part.forEach(writer);
+                writer.finish();
+            }
+        }, (entry, cause) -> context.problems().rejected(BytePaths.of(entry.path) + (entry.isDirectory() ? "/" : ""),
+                cause)).write(sorted);
     }
 
     @Override
     public void startComparison(boolean followsLoss) {
         isComparing = true;
         listedUpTo = "";
-        hasNewProblem = false;
+        repaired = 0;
     }
 
     @Override
@@ -180,6 +207,16 @@ public final class BucketMirror implements Mirror, TreeSource {
         if (!isComparing) {
             return false;
         }
+        long before = counters.changes();
+        try {
+            compareNextKeys();
+        } finally {
+            repaired += counters.changes() - before;
+        }
+        return true;
+    }
+
+    private void compareNextKeys() {
         if (unchecked == null) {
             unchecked = listNextPage();
         }
@@ -192,9 +229,7 @@ public final class BucketMirror implements Mirror, TreeSource {
         if (unchecked == null && range.to.isEmpty()) {
             isComparing = false;
             memo = COMPARED;
-            problem = hasNewProblem ? problem : "";
         }
-        return true;
     }
 
     /** Writes the next objects. Each page is a new listing, because a service may serve a continued one from an earlier state. */
@@ -230,14 +265,9 @@ public final class BucketMirror implements Mirror, TreeSource {
         return new TreeSet<>(keys);
     }
 
-    private void note(String cause) {
-        problem = cause;
-        hasNewProblem = true;
-    }
-
     @Override
     public void conflict(PathEntry entry, String cause) {
-        note(cause);
+        context.problems().skipped(NameEscapes.escape(entry.path), cause);
     }
 
     /** As in an import, the keys below a name win over an object of that name. */
@@ -267,8 +297,8 @@ public final class BucketMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public String problem() {
-        return problem;
+    public long repairedEntries() {
+        return repaired;
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -51,10 +52,27 @@ public record ObjectEntries(BucketListing s3, S3Address source, boolean withMeta
 
     /** Returns the entry of each object. It has no path yet. */
     List<PathEntry> of(List<BucketListing.Item> objects) {
-        return hasDetails() ? Tasks.map(objects, REQUESTS, this::entry) : objects.stream().map(this::entry).toList();
+        return of(objects, (_, failure) -> {
+            throw failure;
+        });
     }
 
-    private PathEntry entry(BucketListing.Item object) {
+    /** Returns the entry of each object. An object whose metadata or tags the service denies goes to {@code denied}, and its entry lacks them. */
+    List<PathEntry> of(List<BucketListing.Item> objects, BiConsumer<BucketListing.Item, InputException> denied) {
+        if (!hasDetails()) {
+            return objects.stream().map(object -> entry(object, false)).toList();
+        }
+        return Tasks.map(objects, REQUESTS, object -> {
+            try {
+                return entry(object, !object.key().endsWith("/"));
+            } catch (InputException e) {
+                denied.accept(object, e);
+                return entry(object, false);
+            }
+        });
+    }
+
+    private PathEntry entry(BucketListing.Item object, boolean withDetails) {
         PathEntry entry = new PathEntry();
         if (object.size() != null) {
             entry.set(EntryField.SIZE, object.size());
@@ -62,7 +80,7 @@ public record ObjectEntries(BucketListing s3, S3Address source, boolean withMeta
         if (object.lastModified() != null) {
             entry.set(EntryField.MTIME, Instant.EPOCH.until(object.lastModified(), ChronoUnit.NANOS));
         }
-        List<Xattr> xattrs = hasDetails() && !object.key().endsWith("/")
+        List<Xattr> xattrs = withDetails
                 ? ImportedXattrs.withList(details(object))
                 : new ArrayList<>();
         // An S3 Inventory has the ETag without quotes.

@@ -19,15 +19,25 @@ public record S3Events(S3Address source, Hints hints) {
 
     /** Returns false if the message is no notification. An empty message, and the test event of a new configuration, are accepted. */
     public boolean accept(byte[] message) {
+        boolean isValid = parse(message);
+        if (isValid) {
+            hints.acceptMessage();
+        } else {
+            hints.rejectMessage("a message is rejected, because it is no event notification of S3; check the sender");
+        }
+        return isValid;
+    }
+
+    private boolean parse(byte[] message) {
         try {
             JsonNode event = JSON.readTree(message);
             if (event.path("Type").asText().equals("Notification")) {
                 event = JSON.readTree(event.path("Message").asText());
             }
             for (JsonNode record : event.path("Records")) {
-                add(record.path("s3"));
+                add(record.path("s3"), URLDecoder.decode(keyOf(record.path("s3")), UTF_8));
             }
-            add(event.path("detail"));
+            addEitherForm(event.path("detail"));
             return event.isMissingNode() || event.path("Records").isArray() || event.has("detail")
                     || event.path("Event").asText().equals("s3:TestEvent");
         } catch (IOException | IllegalArgumentException _) {
@@ -35,13 +45,24 @@ public record S3Events(S3Address source, Hints hints) {
         }
     }
 
-    private void add(JsonNode change) {
-        String encoded = change.at("/object/key").asText();
-        if (change.at("/bucket/name").asText().equals(source.bucket())) {
-            String key = URLDecoder.decode(encoded, UTF_8);
-            if (key.startsWith(source.key()) && key.length() > source.key().length()) {
-                hints.add(BytePaths.of(key.substring(source.key().length()).getBytes(UTF_8)), false);
-            }
+    private static String keyOf(JsonNode change) {
+        return change.at("/object/key").asText();
+    }
+
+    /** A key from EventBridge may or may not be URL-encoded. A hint for the wrong form costs only a request. */
+    private void addEitherForm(JsonNode change) {
+        add(change, keyOf(change));
+        try {
+            add(change, URLDecoder.decode(keyOf(change), UTF_8));
+        } catch (IllegalArgumentException _) {
+            // The key has a percent sign that starts no escape, so it is not encoded.
+        }
+    }
+
+    private void add(JsonNode change, String key) {
+        if (change.at("/bucket/name").asText().equals(source.bucket()) && key.startsWith(source.key())
+                && key.length() > source.key().length()) {
+            hints.add(BytePaths.of(key.substring(source.key().length()).getBytes(UTF_8)), false);
         }
     }
 }

@@ -53,8 +53,13 @@ public final class Webhook implements AutoCloseable {
     private int handle(HttpExchange exchange) throws IOException {
         String given = exchange.getRequestHeaders().getFirst("Authorization");
         if (given == null || !MessageDigest.isEqual(secret, given.replaceFirst("(?i)^Bearer +", "").getBytes(UTF_8))) {
-            failedLogins.log(FailedLogins.addressOf(exchange.getRemoteAddress()), "",
-                    given == null ? "the request has no Authorization header" : "the secret is wrong");
+            String cause = given == null ? "the request has no Authorization header" : "the secret is wrong";
+            failedLogins.log(FailedLogins.addressOf(exchange.getRemoteAddress()), "", cause);
+            // Probes of load balancers are no events.
+            if (exchange.getRequestMethod().equals("POST")) {
+                events.hints().rejectMessage("the webhook rejects events, because " + cause
+                        + "; give the sender the token in --webhook-secret-file");
+            }
             return HttpURLConnection.HTTP_UNAUTHORIZED;
         }
         if (!events.hints().isOpen()) {
@@ -64,7 +69,7 @@ public final class Webhook implements AutoCloseable {
         try {
             byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
             if (body.length > MAX_BODY_BYTES) {
-                events.hints().lose();
+                events.hints().discardEvent();
                 return HttpURLConnection.HTTP_ENTITY_TOO_LARGE;
             }
             return events.accept(body) ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_BAD_REQUEST;

@@ -53,7 +53,7 @@ final class DirectorySource implements TreeSource {
         this.options = options;
         this.tally = tally;
         this.posix = posix;
-        this.entries = new LocalEntries(options, tally::failed);
+        this.entries = new LocalEntries(options, (_, cause) -> tally.failed(cause));
     }
 
     /**

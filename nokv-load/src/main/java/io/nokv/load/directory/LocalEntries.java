@@ -14,14 +14,14 @@ import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Turns the files of a local tree into entries.
  *
- * @param failures receives the reason why an attribute or a location is left out
+ * @param failures receives the path and the reason why an attribute or a location is left out
  */
-record LocalEntries(ImportOptions options, Consumer<String> failures) {
+record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) {
     private static final String UNESCAPED = "/-._~";
 
     PathEntry entry(byte[] path, FileStatus status, Posix.Directory directory, byte[] name) {
@@ -54,14 +54,15 @@ record LocalEntries(ImportOptions options, Consumer<String> failures) {
         try {
             found = directory.xattrs(name);
         } catch (PosixException e) {
-            failures.accept(String.valueOf(e.getMessage()));
+            failures.accept(entry.path, String.valueOf(e.getMessage()));
             return;
         }
         long bytes = found.stream().mapToLong(xattr -> xattr.name().length() + xattr.value().length).sum();
         if (found.size() > NamespaceLimits.MAX_XATTRS || bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
-            failures.accept("skipped the extended attributes of " + shown(entry.path) + ": it has " + found.size()
-                    + " attributes of " + bytes + " bytes, and the limits are " + NamespaceLimits.MAX_XATTRS
-                    + " attributes and " + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
+            failures.accept(entry.path,
+                    "skipped the extended attributes of " + shown(entry.path) + ": it has " + found.size()
+                            + " attributes of " + bytes + " bytes, and the limits are " + NamespaceLimits.MAX_XATTRS
+                            + " attributes and " + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
             return;
         }
         entry.xattrs = found;
@@ -71,8 +72,9 @@ record LocalEntries(ImportOptions options, Consumer<String> failures) {
     private void setLocation(PathEntry entry) {
         String location = uri(entry);
         if (location.length() > Content.MAX_LOCATION_BYTES) {
-            failures.accept("the location of " + shown(entry.path) + " exceeds " + Content.MAX_LOCATION_BYTES
-                    + " bytes and is not recorded");
+            failures.accept(entry.path,
+                    "the location of " + shown(entry.path) + " exceeds " + Content.MAX_LOCATION_BYTES
+                            + " bytes and is not recorded");
         } else {
             entry.content = Content.ofLocation(0, location);
         }

@@ -3,12 +3,12 @@ package io.nokv.load.directory;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.directory.PathReader.Found;
 import io.nokv.load.directory.PathReader.State;
 import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.Mirror;
+import io.nokv.load.follow.Problems;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
@@ -42,13 +42,13 @@ public final class LocalMirror implements Mirror, TreeSource {
     /** More new directories than this are left to a comparison. */
     private static final int MAX_PENDING_DIRECTORIES = 100_000;
     private static final int ENOSPC = 28;
+    private static final long CHECK_MILLIS = 1_000;
+    private static final String UNWATCHED = "unwatched";
+    private static final String KEPT = "kept ";
 
     /** The ways to learn of changes from the kernel. */
     public enum Watching {
-        NONE,
-        /** The kernel does not see the changes that other machines make, as on NFS. */
-        SOME_CHANGES,
-        ALL_CHANGES
+        NONE, INOTIFY
     }
 
     /**
@@ -66,12 +66,13 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final ImportOptions source;
     private final Context context;
     private final TemporarySpace scratch;
-    private final Watching watching;
+    private final Problems problems;
     private final LoadOptions options;
     private final LoadCounters counters = new LoadCounters();
     private final Posix posix = Posix.open();
     private final LocalEntries entries;
     private final MountPoints mounts;
+    private final MountTable mountTable = new MountTable();
     private final PathReader reader;
     private final TreeEdits edits;
     private final SharedNames links;
@@ -84,6 +85,12 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final Sweep comparison;
     private final Map<String, Absence> absences = new LinkedHashMap<>();
 
+    /** The absent paths that keep their labels, because the database has rejected their new names. The empty path stands for those of a comparison. */
+    private final Set<String> kept = new HashSet<>();
+    /** The paths that were kept until the next comparison, or the running one, deletes them. */
+    private final Set<String> released = new HashSet<>();
+    private long releasedAt;
+
     /** Not null during a comparison. */
     private volatile @Nullable MovedLabels labels;
     private boolean followsLoss;
@@ -93,22 +100,28 @@ public final class LocalMirror implements Mirror, TreeSource {
     private long listed;
     private long polled;
     private volatile boolean isSparse = true;
-    /** The failures since the start of the last comparison, and the latest one. */
+    /** Whether a read has failed since the start of the last comparison. */
     private volatile boolean hasFailed;
-    private volatile String problem = "";
-    private String unwatched = "";
+    /** Whether the limit of watches was reached since the start of the last comparison, and since the start of the one before. */
+    private boolean lacksWatches;
+    private boolean lackedWatches;
+    /** The top directory at the last check, and the time of that check. */
+    private @Nullable FileId top;
+    private long checked;
+    private long comparisonStart;
+    private long repaired;
 
     public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch) {
         LoadOptions given = context.options();
         this.source = source;
         this.context = context;
         this.scratch = scratch;
-        this.watching = watching;
+        this.problems = context.problems();
         // No directory is pruned, but an entry replaces one of another type.
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
-        this.entries = new LocalEntries(source, this::failed);
+        this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
         this.mounts = new MountPoints(context.memo());
-        this.reader = new PathReader(source, entries, posix, mounts, this::failed);
+        this.reader = new PathReader(source, entries, posix, mounts, this::unreadable);
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
         this.links = new SharedNames(edits, (path, file) -> {
             FileStatus status = status(path);
@@ -120,9 +133,13 @@ public final class LocalMirror implements Mirror, TreeSource {
         this.watches = watching == Watching.NONE ? null : new WatchTree(context.hints());
     }
 
-    private void failed(String cause) {
-        problem = cause;
+    private void unreadable(String path, String cause, boolean isDenied) {
         hasFailed = true;
+        if (isDenied) {
+            problems.skipped(BytePaths.shown(path), cause);
+        } else {
+            problems.unread(path, true, cause);
+        }
     }
 
     private @Nullable FileStatus status(String path) {
@@ -145,16 +162,62 @@ public final class LocalMirror implements Mirror, TreeSource {
         if (watches != null) {
             watches.poll();
         }
+        if (!kept.isEmpty() && !problems.hasRejections()) {
+            released.addAll(kept);
+            releasedAt = Hints.now();
+            kept.clear();
+            context.hints().lose();
+        }
+    }
+
+    /** The kernel sends no event when the top directory is replaced, or when a file system is mounted below it. */
+    @Override
+    public void checkSource() {
+        long start = Hints.now();
+        try (Posix.Directory directory = posix.openDirectory(source.source(), true)) {
+            FileId current = FileId.of(directory.status());
+            if (top != null && !current.equals(top)) {
+                context.hints().lose();
+            }
+            Set<String> changed = mountTable.changes(BytePaths.of(directory.realPath()));
+            // The first comparison covers the mounts that exist at the start.
+            if (top != null) {
+                changed.forEach(path -> context.hints().add(path, true, checked));
+            }
+            top = current;
+            checked = start;
+        }
     }
 
     @Override
-    public boolean reportsEverything() {
-        return watching == Watching.ALL_CHANGES && unwatched.isEmpty() && problem.isEmpty();
+    public long checkIntervalMillis() {
+        return CHECK_MILLIS;
+    }
+
+    @Override
+    public boolean receivesEvents() {
+        return !lacksWatches && !lackedWatches;
+    }
+
+    /** The hints for both paths of the move remain, and would delete the entry at the old one with its labels. */
+    private void setAside(Hints.Move move, String cause) {
+        problems.rejected(move.to(), "cannot rename " + entries.shown(BytePaths.bytes(move.from())) + " to "
+                + entries.shown(BytePaths.bytes(move.to())) + ": " + cause);
+        Entry stored = edits.find(List.of(move.from())).get(move.from());
+        if (stored != null && renames.hasLabels(stored)) {
+            keep(move.from());
+        }
+    }
+
+    private void keep(String path) {
+        kept.add(path);
+        problems.setCondition(KEPT + path, path, "labelled entries that " + entries.shown(BytePaths.bytes(path))
+                + " no longer has are kept until the rejected entries fit, because those may be their new names", true);
     }
 
     @Override
     public void apply(Hints.Batch batch) {
-        renames.apply(batch.moves());
+        renames.apply(batch.moves(), problems, this::setAside);
         batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(PATHS_PER_STEP)).forEach(paths -> {
             State state = reader.read(paths);
             List<String> directories = paths.stream().filter(state.directories()::containsKey).toList();
@@ -188,14 +251,13 @@ public final class LocalMirror implements Mirror, TreeSource {
                 entry.linkTo = first == null ? null : BytePaths.bytes(first);
             }
         }
-        try (TreeWriter writer = new TreeWriter(context.namespace(), context.target(), options, this, counters)) {
-            state.found().forEach(found -> writer.accept(found.entry()));
-            writer.finish();
-        } catch (NamespaceException e) {
-            context.hints().defer(e);
-            failed(String.valueOf(e.getMessage()));
-            lacksEntries = true;
+        if (since != Hints.NEVER && links.lacksNames()) {
+            context.hints().lose();
         }
+        lacksEntries |= !new FoundWrites(state, edits, problems,
+                () -> new TreeWriter(context.namespace(), context.target(), options, this, counters)).run();
+        state.absent().forEach(problems::forget);
+        state.absent().removeIf(path -> since != Hints.NEVER && (kept.contains(path) || released.contains(path)));
         Absence absence = new Absence(Hints.now(), since);
         state.absent().forEach(path -> absences.merge(path, absence,
                 (old, _) -> new Absence(old.seen, Math.min(old.since, since))));
@@ -301,7 +363,7 @@ public final class LocalMirror implements Mirror, TreeSource {
                 throw e;
             }
             if (!e.vanished()) {
-                failed(String.valueOf(e.getMessage()));
+                unreadable(path, String.valueOf(e.getMessage()), e.isDenied());
             }
             return null;
         }
@@ -316,8 +378,9 @@ public final class LocalMirror implements Mirror, TreeSource {
             if (e.errno() != ENOSPC) {
                 throw e;
             }
-            unwatched = "only comparisons find the changes in some directories, because the limit of watches is"
-                    + " reached; raise fs.inotify.max_user_watches";
+            lacksWatches = true;
+            problems.setCondition(UNWATCHED, "", "only comparisons find the changes in some directories, because the"
+                    + " limit of watches is reached; raise fs.inotify.max_user_watches", false);
         }
     }
 
@@ -328,8 +391,11 @@ public final class LocalMirror implements Mirror, TreeSource {
         listed = Hints.NEVER;
         labels = new MovedLabels(edits, context.namespace().readVersion(), scratch);
         hasFailed = false;
-        unwatched = "";
-        comparison.add("", Hints.now());
+        lackedWatches = lacksWatches;
+        lacksWatches = false;
+        repaired = 0;
+        comparisonStart = Hints.now();
+        comparison.add("", comparisonStart);
     }
 
     @Override
@@ -345,12 +411,27 @@ public final class LocalMirror implements Mirror, TreeSource {
             // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
             if (!lacksEntries) {
                 moved.finish(List.of(""), this::removeAbsent);
+            } else if (moved.keepsAny()) {
+                keep("");
             }
             moved.close();
             labels = null;
-            problem = hasFailed ? problem : "";
+            clearConditions();
         }
         return isBusy;
+    }
+
+    /** Clears the conditions that a comparison has not met again. */
+    private void clearConditions() {
+        lackedWatches = false;
+        if (!lacksWatches) {
+            problems.setCondition(UNWATCHED, "", "", false);
+        }
+        if (releasedAt < comparisonStart) {
+            released.stream().filter(path -> !kept.contains(path))
+                    .forEach(path -> problems.setCondition(KEPT + path, path, "", true));
+            released.clear();
+        }
     }
 
     private boolean sweep(Sweep sweep, boolean followsEvents) {
@@ -360,11 +441,13 @@ public final class LocalMirror implements Mirror, TreeSource {
         }
         State state = reader.read(Stream.concat(slice.directories().stream(), slice.children().stream()).toList());
         isSparse = false;
+        long before = counters.changes();
         try {
             write(state, followsEvents ? slice.since() : Hints.NEVER);
         } finally {
             isSparse = true;
         }
+        repaired += followsEvents ? 0 : counters.changes() - before + state.absent().size();
         sweep.done(slice, slice.children().stream().filter(state.directories()::containsKey).toList());
         return true;
     }
@@ -386,8 +469,8 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public String problem() {
-        return problem.isEmpty() ? unwatched : problem;
+    public long repairedEntries() {
+        return repaired;
     }
 
     @Override
@@ -397,7 +480,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public void conflict(PathEntry entry, String cause) {
-        failed(cause);
+        unreadable(BytePaths.of(entry.path), cause, true);
     }
 
     @Override

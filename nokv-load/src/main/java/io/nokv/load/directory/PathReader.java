@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the present state of some paths of a local tree. It goes down from the top, so it follows no symlink and notices a missing file system. */
@@ -35,16 +34,22 @@ final class PathReader {
      */
     record State(List<Found> found, List<String> absent, Map<String, Long> directories) {}
 
+    /** The receiver of the paths that cannot be read. */
+    interface Failures {
+        /** Reports a path. If it {@code isDenied}, the follower lacks the permission, so a retry will not help. */
+        void unreadable(String path, String cause, boolean isDenied);
+    }
+
     private final ImportOptions options;
     private final LocalEntries entries;
     private final Posix posix;
     private final MountPoints mounts;
-    private final Consumer<String> failures;
+    private final Failures failures;
     private String openedPath = "";
     private Posix.@Nullable Directory opened;
 
     PathReader(ImportOptions options, LocalEntries entries, Posix posix, MountPoints mounts,
-            Consumer<String> failures) {
+            Failures failures) {
         this.options = options;
         this.entries = entries;
         this.posix = posix;
@@ -85,7 +90,7 @@ final class PathReader {
                 return;
             }
             if (isDirectory && !options.oneFileSystem() && mounts.isUnmounted(path, status, device)) {
-                failures.accept(unmounted(path));
+                failures.unreadable(path, unmounted(path), false);
                 return;
             }
             add(state, new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name), status),
@@ -94,7 +99,7 @@ final class PathReader {
             if (e.vanished()) {
                 state.absent.add(path);
             } else {
-                failures.accept(String.valueOf(e.getMessage()));
+                failures.unreadable(path, String.valueOf(e.getMessage()), e.isDenied());
             }
         }
     }

@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.load.follow.Hints.Move;
+import io.nokv.load.follow.IsolatedWrites;
+import io.nokv.load.follow.Problems;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TreeEdits;
@@ -13,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +30,12 @@ import org.jspecify.annotations.Nullable;
 record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, boolean mayRepeat) {
     private static final int MAX_PER_TRANSACTION = 500;
 
-    /** Applies the moves, and removes each one that is done from the list, because it must not be repeated after a failure. */
-    void apply(List<Move> moves) {
+    /**
+     * Applies the moves, and removes each one that is done from the list, because it must not be repeated after a failure.
+     *
+     * @param rejected receives a move that the database rejects, with the reason
+     */
+    void apply(List<Move> moves, Problems problems, BiConsumer<Move, String> rejected) {
         while (!moves.isEmpty()) {
             Set<String> paths = new HashSet<>();
             Set<String> withAncestors = new HashSet<>();
@@ -42,13 +50,18 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
                 count++;
             }
             List<Move> independent = moves.subList(0, count);
-            Map<String, Entry> stored = edits.find(paths);
-            List<Mutation> steps = new ArrayList<>();
-            independent.forEach(move -> plan(move, stored, steps));
-            if (!steps.isEmpty()) {
-                edits.commit(steps);
-            }
+            new IsolatedWrites<>(problems, this::commit, rejected).write(independent);
             independent.clear();
+        }
+    }
+
+    private void commit(List<Move> moves) {
+        Map<String, Entry> stored = edits
+                .find(moves.stream().flatMap(move -> Stream.of(move.from(), move.to())).toList());
+        List<Mutation> steps = new ArrayList<>();
+        moves.forEach(move -> plan(move, stored, steps));
+        if (!steps.isEmpty()) {
+            edits.commit(steps);
         }
     }
 
@@ -74,7 +87,7 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
     }
 
     /** Returns whether an entry, or one below it, has a label. */
-    private boolean hasLabels(Entry entry) {
+    boolean hasLabels(Entry entry) {
         boolean[] found = {!edits.labels(List.of(entry)).getFirst().isEmpty()};
         if (!found[0] && entry.attributes().isDirectory()) {
             edits.scan(entry.inode(), page -> found[0] = found[0] || edits

@@ -25,6 +25,8 @@ final class SharedNames {
     private final BoundedCache<FileId, String> known = new BoundedCache<>(CACHE_BYTES,
             (_, path) -> NAME_BYTES + path.length());
     private final Map<FileId, String> inBatch = new HashMap<>();
+    /** For each file of the batch that was not known to have several names, the number of names that the batch has not had. */
+    private final Map<FileId, Long> unseen = new HashMap<>();
 
     /** @param isNameOf tests whether a path still leads to a file in the source */
     SharedNames(TreeEdits edits, BiPredicate<String, FileId> isNameOf) {
@@ -34,6 +36,12 @@ final class SharedNames {
 
     void startBatch() {
         inBatch.clear();
+        unseen.clear();
+    }
+
+    /** Returns whether the batch has a newly linked file without all its names. The others have had no event. */
+    boolean lacksNames() {
+        return unseen.values().stream().anyMatch(names -> names > 0);
     }
 
     /**
@@ -46,6 +54,10 @@ final class SharedNames {
         FileId file = FileId.of(status);
         String first = inBatch.get(file);
         String other = first != null ? first : known.get(file);
+        if (other == null) {
+            unseen.put(file, status.linkCount());
+        }
+        unseen.computeIfPresent(file, (_, names) -> names - 1);
         if (other == null || other.equals(path) || (first == null && !isNameOf.test(other, file))) {
             known.put(file, path);
             inBatch.put(file, path);

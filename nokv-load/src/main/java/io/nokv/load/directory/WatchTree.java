@@ -66,7 +66,12 @@ final class WatchTree implements AutoCloseable {
             node = child != null ? child : attach(new Node(), node, name);
         }
         if (node.watch != watch) {
-            unwatch(node);
+            if (node.watch != NO_WATCH) {
+                // Another directory has taken this path. Events from below the former one must not be taken for its events.
+                unwatchTree(node);
+                node.children.values().forEach(child -> child.parent = null);
+                node.children.clear();
+            }
             Node former = byWatch.put(watch, node);
             if (former != null) {
                 former.watch = NO_WATCH;

@@ -113,11 +113,12 @@ public final class Follower implements Runnable {
 
     private void follow(Source claimed) {
         hints.setOpen(true);
+        Mirror.Context context = new Mirror.Context(namespace, target,
+                settings.writing.withToken(claimed.lease().token()), hints, new Problems(), claimed.lease().memo());
         try (SourceLease lease = new SourceLease(this::change, claimed, hints);
-                Mirror mirror = mirrors.apply(new Mirror.Context(namespace, target,
-                        settings.writing.withToken(claimed.lease().token()), hints, claimed.lease().memo()))) {
+                Mirror mirror = mirrors.apply(context)) {
             tell("following " + settings.address + " into " + settings.path + " of mount " + settings.mount);
-            Rounds rounds = new Rounds(mirror, lease, hints, settings, this::tell);
+            Rounds rounds = new Rounds(mirror, lease, context, settings, this::tell);
             while (!stopped) {
                 NamespaceException end = lease.end();
                 if (end != null && end.reason() != Reason.FENCED) {

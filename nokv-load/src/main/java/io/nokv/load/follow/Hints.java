@@ -20,6 +20,8 @@ public final class Hints {
     private static final long ORIGIN = System.nanoTime() - 1;
     private static final long MAX_BYTES = 32 << 20;
     private static final int HINT_BYTES = 96;
+    /** Anyone who can reach a webhook can cause rejections, so they cause at most one comparison in this time. */
+    private static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** A rename in the source. */
     public record Move(String from, String to) {}
@@ -38,10 +40,14 @@ public final class Hints {
     private long since = NEVER;
     private long bytes;
     private boolean isLost;
-    private boolean isRejected;
     private boolean isOpen;
     private boolean hasEnded;
     private volatile String problem = "";
+    /** Why the last event was rejected; empty once events are accepted again. */
+    private volatile String rejection = "";
+    private long nextRecovery;
+    private long rejectedEvents;
+    private volatile long lastEventAtMillis;
 
     public Hints() {
         this(MAX_BYTES);
@@ -56,7 +62,9 @@ public final class Hints {
         return System.nanoTime() - ORIGIN;
     }
 
+    /** Adds the path of an event. */
     public void add(String path, boolean isTree) {
+        lastEventAtMillis = System.currentTimeMillis();
         add(path, isTree, now());
     }
 
@@ -89,16 +97,33 @@ public final class Hints {
         notifyAll();
     }
 
-    /**
-     * Records that a write has exceeded a limit. The mirror then goes on, because only other changes can make room, and a comparison tries again.
-     *
-     * @throws NamespaceException {@code failure}, if it has another reason
-     */
-    public synchronized void defer(NamespaceException failure) {
-        if (failure.reason() != Reason.QUOTA_EXCEEDED && failure.reason() != Reason.TOO_LARGE) {
-            throw failure;
+    /** Counts an event that cannot be used, and leaves its change to a comparison. */
+    public synchronized void discardEvent() {
+        rejectedEvents++;
+        lose();
+    }
+
+    /** Counts a message that was rejected. The cause stays a problem until {@link #acceptMessage}, because the sender will repeat its mistake. */
+    public synchronized void rejectMessage(String cause) {
+        rejectedEvents++;
+        rejection = cause;
+    }
+
+    /** Records that a valid message has arrived. After rejected ones, a comparison finds the changes that they stood for. */
+    public synchronized void acceptMessage() {
+        if (!rejection.isEmpty() && now() >= nextRecovery) {
+            nextRecovery = now() + RECOVERY_NANOS;
+            lose();
+            rejection = "";
         }
-        isRejected = true;
+    }
+
+    synchronized long rejectedEvents() {
+        return rejectedEvents;
+    }
+
+    long lastEventAtMillis() {
+        return lastEventAtMillis;
     }
 
     /** Records that no event will follow. The follower applies the remaining ones and stops. */
@@ -118,7 +143,7 @@ public final class Hints {
     }
 
     String problem() {
-        return problem;
+        return problem.isEmpty() ? rejection : problem;
     }
 
     synchronized void setOpen(boolean open) {
@@ -134,12 +159,6 @@ public final class Hints {
         boolean wasLost = isLost;
         isLost = false;
         return wasLost;
-    }
-
-    synchronized boolean takeRejection() {
-        boolean wasRejected = isRejected;
-        isRejected = false;
-        return wasRejected;
     }
 
     synchronized long since() {

@@ -122,6 +122,6 @@ public record LineEvents(InputStream in, String prefix, char separator, Hints hi
         notices.accept(
                 "cannot use the changed path \"" + BytePaths.shown(record.substring(0, Math.min(200, record.length())))
                         + "\": " + cause);
-        hints.lose();
+        hints.discardEvent();
     }
 }

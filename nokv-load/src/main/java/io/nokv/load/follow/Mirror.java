@@ -1,6 +1,7 @@
 package io.nokv.load.follow;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
 
@@ -15,14 +16,21 @@ public interface Mirror extends AutoCloseable {
      * @param options has the token of the lease
      * @param memo the last {@link #memo} of this source; empty for a new one
      */
-    record Context(Namespace namespace, TargetDirectory target, LoadOptions options, Hints hints, String memo) {}
+    record Context(Namespace namespace, TargetDirectory target, LoadOptions options, Hints hints, Problems problems,
+            String memo) {}
 
     /** Adds the events that the source itself has queued to the hints. Does not wait. */
     default void poll() {}
 
-    /** Returns whether every change of the source is among the hints after a {@link #poll}, unless they count as lost. */
-    default boolean reportsEverything() {
-        return false;
+    /** Looks for the changes that cause no event, as far as that is cheap, and adds them to the hints. It throws if the source cannot be reached. */
+    void checkSource();
+
+    /** Returns the pause between two calls of {@link #checkSource}. */
+    long checkIntervalMillis();
+
+    /** Returns false if parts of the source are known to send no events. */
+    default boolean receivesEvents() {
+        return true;
     }
 
     /** Makes the named entries equal to the source. It may leave work for {@link #work}. */
@@ -46,8 +54,12 @@ public interface Mirror extends AutoCloseable {
     /** Returns the time of the oldest hint that has work left, or {@link Hints#NEVER}. */
     long pendingSince();
 
-    /** Returns why some entries cannot be mirrored, or an empty string. */
-    String problem();
+    /** Returns the number of entries that the last comparison created, updated or deleted. */
+    long repairedEntries();
+
+    default SourceHealth.AccessTimes accessTimes() {
+        return SourceHealth.AccessTimes.UNKNOWN;
+    }
 
     /** Returns what the next follower of this source must know. */
     String memo();

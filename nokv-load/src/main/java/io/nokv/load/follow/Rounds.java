@@ -4,59 +4,79 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.TreeWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The work of an active follower: it decides when to compare, and how far the directory has caught up. Times are those of {@link Hints#now}. */
+/**
+ * The work of an active follower: it decides when to compare, when to retry the entries that are set aside, and how far the directory has caught up. Times
+ * are those of {@link Hints#now}.
+ */
 final class Rounds {
     private static final long IDLE_MILLIS = 25;
     /** Rounds that only apply hints are this far apart, so that a file that is being written does not cause a transaction for each write. */
     private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /** The requests up to {@code number}, which were all made before {@code seen}. */
-    private record Wait(long number, boolean isComplete, long seen) {}
+    private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final String ROUND = "round";
+    private static final String EVENTS = "events";
 
     private final Mirror mirror;
     private final SourceLease lease;
     private final Hints hints;
+    private final Problems problems;
+    private final Waits waits;
     private final boolean hasEvents;
     private final long compareNanos;
     private final Consumer<String> notices;
+    /** The health that the previous follower left, whose counters this one continues. */
+    private final SourceHealth inherited;
+    private final long rejectedBefore;
 
     private Hints.@Nullable Batch unapplied;
-    private @Nullable Wait wait;
-    private long served;
     /** Events before this time are missing, as are all from before the lease. */
     private long lost = Hints.now();
-    /** The time of the last write that exceeded a limit, or 0. */
-    private long rejected;
-    /** The pause after a comparison with such a write, and its end. */
-    private long retryNanos;
-    private long retryAt;
+    /** The start of the running retry of the entries that are set aside, or 0. */
+    private long retrying;
+    private boolean isRetryRequested;
+    private boolean hadRejections;
+    private long retryNanos = MIN_RETRY_NANOS;
+    private long nextRetry;
+    private long nextCheck;
     /** The start of the running comparison, or 0. */
     private long comparing;
     /** The start of the last finished comparison, and that of the last one that could read everything. */
     private long finished;
     private long compared;
+    private long repaired;
     private long nextComparison;
     private long caughtUp;
     private int failures;
+    private Set<String> announced = Set.of();
 
-    Rounds(Mirror mirror, SourceLease lease, Hints hints, Follower.Settings settings, Consumer<String> notices) {
+    Rounds(Mirror mirror, SourceLease lease, Mirror.Context context, Follower.Settings settings,
+            Consumer<String> notices) {
         this.mirror = mirror;
         this.lease = lease;
-        this.hints = hints;
+        this.hints = context.hints();
+        this.problems = context.problems();
         this.hasEvents = !settings.events().equals(Follower.NO_EVENTS);
         this.compareNanos = TimeUnit.MILLISECONDS.toNanos(settings.compareMillis());
         this.notices = notices;
-        this.served = lease.requests().served();
+        this.waits = new Waits(lease.source().requests().served());
+        this.inherited = lease.source().health();
+        this.repaired = inherited.repairedEntries();
+        this.rejectedBefore = hints.rejectedEvents();
     }
 
     /** Runs one round, and waits briefly if nothing is left to do. Returns false once the hints have ended and are all applied. */
@@ -72,76 +92,127 @@ final class Rounds {
                 throw e;
             }
             // Another client may have changed an entry between the follower's read and its write.
-            if (++failures > 2
-                    || !(e instanceof NamespaceException failure && TreeWriter.isConcurrentChange(failure))) {
+            boolean isRace = e instanceof NamespaceException failure && TreeWriter.isConcurrentChange(failure);
+            waits.endRound(!isRace);
+            if (++failures > 2 || !isRace) {
                 notices.accept(e.getMessage() + "; retrying");
-                publish(String.valueOf(e.getMessage()));
+                problems.setCondition(ROUND, "", String.valueOf(e.getMessage()), true);
+                publish();
             }
             LockSupport.parkNanos(Math.min(MAX_BACKOFF_NANOS, PACE_NANOS << Math.min(failures - 1, 10)));
             return true;
         }
-        String problem = hints.problem().isEmpty() ? mirror.problem() : hints.problem();
-        publish(problem);
-        if (!problem.isEmpty()) {
-            notices.accept(problem);
-        }
+        waits.endRound(false);
+        announce(publish());
         if (!isBusy) {
             hints.await(IDLE_MILLIS);
             LockSupport.parkNanos(hints.since() == Hints.NEVER ? 0 : start + PACE_NANOS - Hints.now());
         }
-        return !isLast || caughtUp < start;
+        return !isLast || caughtUp < start || !isSettled();
+    }
+
+    /** Returns false while a follower whose input has ended must go on, because it would exit with entries missing. */
+    private boolean isSettled() {
+        return !problems.hasRejections() && !lacksEvents();
     }
 
     private boolean round() {
-        Source.Requests requests = lease.requests();
+        problems.setCondition(EVENTS, "", hints.problem(), false);
+        boolean trustsEvents = hasEvents && hints.problem().isEmpty() && mirror.receivesEvents();
+        // The requests must be read before the clock.
+        Source.Requests requests = lease.source().requests();
         long start = Hints.now();
-        if (wait == null && requests.last() > served) {
-            wait = new Wait(requests.last(), !hasEvents || requests.lastComplete() > served, start);
+        if (waits.accept(requests, trustsEvents, start)) {
+            nextCheck = 0;
+            isRetryRequested = true;
+        }
+        if (hasEvents && start >= nextCheck) {
+            mirror.checkSource();
+            nextCheck = Hints.now() + TimeUnit.MILLISECONDS.toNanos(mirror.checkIntervalMillis());
         }
         applyUnapplied();
+        startRetry(start);
         mirror.poll();
         unapplied = hints.take();
         applyUnapplied();
-        noteOmissions();
-        if (comparing == 0 && start >= retryAt
-                && (lacksChanges() || start >= nextComparison || needsComparison(wait))) {
+        noteLoss();
+        boolean hasRejections = problems.hasRejections();
+        if (hasRejections && !hadRejections && comparing == 0) {
+            // A deletion whose event is missing may make room in the quota.
+            nextComparison = 0;
+        }
+        hadRejections = hasRejections;
+        if (comparing == 0 && (lacksEvents() || start >= nextComparison || waits.needsComparison(finished))) {
             long now = Hints.now();
-            mirror.startComparison(finished < lost);
+            mirror.startComparison(lacksEvents());
             comparing = now;
         }
         boolean isBusy = mirror.work();
-        noteOmissions();
-        if (comparing != 0 && !mirror.isComparing()) {
-            finished = comparing;
-            compared = mirror.comparedEverything() && rejected < comparing ? comparing : compared;
-            retryNanos = rejected < comparing
-                    ? 0
-                    : Math.max(Hints.now() - comparing, Math.clamp(2 * retryNanos, PACE_NANOS, MAX_RETRY_NANOS));
-            retryAt = Hints.now() + retryNanos;
-            comparing = 0;
-            nextComparison = Hints.now() + compareNanos;
+        noteLoss();
+        long applied = Math.min(start, Math.min(hints.since(), mirror.pendingSince()));
+        boolean hasClosed = endRetry(applied);
+        hasClosed |= endComparison();
+        problems.setCondition(ROUND, "", "", true);
+        // The mirror may have held back work for a problem that has just closed. It resumes that work in the next round.
+        if (!lacksEvents() && !hasClosed) {
+            caughtUp = Math.max(caughtUp, trustsEvents ? applied : Math.min(applied, finished));
+            if (!isRetryRequested && retrying == 0) {
+                waits.answer(caughtUp, finished, !problems.failsWaits());
+            }
         }
-        if (!lacksChanges()) {
-            caughtUp = Math.max(caughtUp,
-                    hasEvents && hints.problem().isEmpty()
-                            ? Math.min(start, Math.min(hints.since(), mirror.pendingSince()))
-                            : finished);
-        }
-        if (wait != null && caughtUp >= wait.seen && !needsComparison(wait)) {
-            served = wait.number;
-            wait = null;
-        }
-        return isBusy;
+        return isBusy || hasClosed;
     }
 
-    /** Takes note of the changes that are left to a comparison. The mirror can cause these too. */
-    private void noteOmissions() {
+    /** Turns the entries that are set aside into hints, after a pause or at once for a new request. */
+    private void startRetry(long start) {
+        if (retrying != 0 || (start < nextRetry && !isRetryRequested)) {
+            return;
+        }
+        isRetryRequested = false;
+        Map<String, Boolean> paths = problems.setAside();
+        if (paths.isEmpty()) {
+            retryNanos = MIN_RETRY_NANOS;
+            nextRetry = start + retryNanos;
+        } else {
+            retrying = start;
+            paths.forEach((path, isTree) -> hints.add(path, isTree, start));
+        }
+    }
+
+    private boolean endRetry(long applied) {
+        if (retrying == 0 || applied <= retrying || lacksEvents()) {
+            return false;
+        }
+        boolean hasClosed = problems.endRetry(retrying);
+        retryNanos = Math.max(Hints.now() - retrying, Math.min(2 * retryNanos, MAX_RETRY_NANOS));
+        nextRetry = Hints.now() + retryNanos;
+        retrying = 0;
+        return hasClosed;
+    }
+
+    private boolean endComparison() {
+        if (comparing == 0 || mirror.isComparing()) {
+            return false;
+        }
+        boolean hasClosed = problems.endComparison(comparing);
+        finished = comparing;
+        compared = mirror.comparedEverything() ? comparing : compared;
+        repaired = mirror.repairedEntries();
+        comparing = 0;
+        long now = Hints.now();
+        nextComparison = now
+                + (problems.hasUnlisted()
+                        ? Math.min(compareNanos, Math.max(now - finished, retryNanos))
+                        : compareNanos);
+        return hasClosed;
+    }
+
+    private void noteLoss() {
         lost = hints.takeLoss() ? Hints.now() : lost;
-        rejected = hints.takeRejection() ? Hints.now() : rejected;
     }
 
-    private boolean lacksChanges() {
-        return finished < Math.max(lost, rejected);
+    private boolean lacksEvents() {
+        return finished < lost;
     }
 
     private void applyUnapplied() {
@@ -151,11 +222,22 @@ final class Rounds {
         unapplied = null;
     }
 
-    private boolean needsComparison(@Nullable Wait waiting) {
-        return waiting != null && waiting.isComplete && !mirror.reportsEverything() && finished < waiting.seen;
+    private List<SourceHealth.Problem> publish() {
+        SourceHealth health = new SourceHealth(Math.max(inherited.lastEventAtMillis(), hints.lastEventAtMillis()),
+                Math.max(0, inherited.rejectedEvents()) + hints.rejectedEvents() - rejectedBefore, repaired,
+                mirror.accessTimes(), problems.report(), waits.answers());
+        lease.publish(new SourceLease.Progress(caughtUp, compared, waits.served(), health, mirror.memo()));
+        return health.problems();
     }
 
-    private void publish(String problem) {
-        lease.publish(new SourceLease.Progress(caughtUp, compared, served, problem, mirror.memo()));
+    /** Prints each problem once while it is open. */
+    private void announce(List<SourceHealth.Problem> open) {
+        Set<String> messages = new HashSet<>();
+        for (SourceHealth.Problem problem : open) {
+            if (messages.add(problem.message()) && !announced.contains(problem.message())) {
+                notices.accept(problem.message());
+            }
+        }
+        announced = messages;
     }
 }

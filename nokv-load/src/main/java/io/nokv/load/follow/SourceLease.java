@@ -4,9 +4,11 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Renews the lease of a source from its own thread, reports the follower's progress with it, and fetches the requests to catch up. Thread-safe. */
@@ -20,7 +22,7 @@ final class SourceLease implements AutoCloseable {
      *
      * @param compared the start of the last complete comparison
      */
-    record Progress(long caughtUp, long compared, long served, String problem, String memo) {}
+    record Progress(long caughtUp, long compared, long served, SourceHealth health, String memo) {}
 
     private final Function<SourceChange, Source> server;
     private final Hints hints;
@@ -35,7 +37,7 @@ final class SourceLease implements AutoCloseable {
         this.server = server;
         this.hints = hints;
         this.source = claimed;
-        this.progress = new Progress(0, 0, claimed.requests().served(), "", claimed.lease().memo());
+        this.progress = new Progress(0, 0, claimed.requests().served(), claimed.health(), claimed.lease().memo());
         this.thread = Thread.ofPlatform().daemon().name("nokv-follow-lease").start(this::renew);
     }
 
@@ -49,8 +51,9 @@ final class SourceLease implements AutoCloseable {
         };
     }
 
-    Source.Requests requests() {
-        return source.requests();
+    /** Returns the source as of the last report. */
+    Source source() {
+        return source;
     }
 
     /** Returns why the lease has ended, or null. */
@@ -60,7 +63,7 @@ final class SourceLease implements AutoCloseable {
     }
 
     void publish(Progress next) {
-        boolean isAwaited = next.served != progress.served;
+        boolean isAwaited = next.served != progress.served || !next.health.answers().equals(progress.health.answers());
         progress = next;
         if (isAwaited) {
             LockSupport.unpark(thread);
@@ -79,11 +82,13 @@ final class SourceLease implements AutoCloseable {
 
     private void report(boolean releases) {
         Progress state = progress;
+        String messages = state.health.problems().stream().map(SourceHealth.Problem::message).distinct()
+                .collect(Collectors.joining("; "));
         try {
             Source next = server.apply(new SourceChange.Report(source.lease().token(), ageMillis(state.caughtUp),
                     state.compared == reportedComparison ? -1 : ageMillis(state.compared), state.served,
-                    state.problem.substring(0, Math.min(state.problem.length(), MAX_PROBLEM_CHARS)), state.memo,
-                    releases));
+                    messages.substring(0, Math.min(messages.length(), MAX_PROBLEM_CHARS)), state.memo,
+                    releases, state.health));
             reportedComparison = state.compared;
             if (next.lease().reports() < source.lease().reports()) {
                 // The numbers of requests have gone back too, so the follower must start over.

@@ -155,6 +155,11 @@ public final class Posix implements AutoCloseable {
             return Posix.this.status(descriptor, name, new byte[]{'.'}, AT_SYMLINK_NOFOLLOW);
         }
 
+        /** Returns the absolute path of this directory, without symlinks. */
+        public byte[] realPath() {
+            return readLink(("/proc/self/fd/" + descriptor).getBytes(StandardCharsets.US_ASCII));
+        }
+
         /** The target of a symlink in this directory. */
         public byte[] readLink(byte[] entry) {
             put(entry);
@@ -299,7 +304,8 @@ public final class Posix implements AutoCloseable {
 
     private void put(byte[] name) {
         if (name.length >= MAX_PATH_BYTES) {
-            throw new PosixException("path", NameEscapes.escape(Arrays.copyOf(name, 64)) + "...", 36,
+            throw new PosixException("path", NameEscapes.escape(Arrays.copyOf(name, 64)) + "...",
+                    PosixException.ENAMETOOLONG,
                     "a path of " + name.length + " bytes exceeds the system's limit");
         }
         MemorySegment.copy(name, 0, path, ValueLayout.JAVA_BYTE, 0, name.length);

@@ -16,6 +16,8 @@ public final class PosixException extends RuntimeException {
     public static final int EINVAL = 22;
     /** Too many symbolic links; from an open that follows none: a symlink now. */
     public static final int ELOOP = 40;
+    /** The path exceeds the system's limit. */
+    public static final int ENAMETOOLONG = 36;
     /** No such extended attribute. */
     public static final int ENODATA = 61;
     /** The file system has no extended attributes. */
@@ -30,6 +32,11 @@ public final class PosixException extends RuntimeException {
 
     public int errno() {
         return errno;
+    }
+
+    /** Returns whether this process cannot access the file at all, in contrast to a failure that may pass. */
+    public boolean isDenied() {
+        return errno == EACCES || errno == EPERM || errno == ENAMETOOLONG;
     }
 
     /** Whether the name is no longer there, or no longer what it was a moment ago. */

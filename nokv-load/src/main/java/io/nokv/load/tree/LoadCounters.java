@@ -25,6 +25,11 @@ public final class LoadCounters {
 
     private final List<String> deletions = new ArrayList<>();
 
+    /** Returns the number of entries that were created, updated or deleted. */
+    public long changes() {
+        return created.sum() + updated.sum() + deleted.sum();
+    }
+
     synchronized void addDeletion(String path) {
         if (deletions.size() < MAX_LISTED_DELETIONS) {
             deletions.add(path);

@@ -80,11 +80,12 @@ class BucketRoundsTest {
                 new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
         hints.setOpen(true);
         lease = new SourceLease(change -> namespace.sources().change(MOUNT, ROOT, change), claimed, hints);
+        Mirror.Context context = new Mirror.Context(namespace, target, options, hints, new Problems(), "");
         rounds = new Rounds(
                 new BucketMirror(
                         new ObjectEntries(new MemoryBucket(objects), new S3Address("b", ""), false, false, _ -> {}),
-                        new Mirror.Context(namespace, target, options, hints, ""), LocalFile.temporarySpace()),
-                lease, hints, new Follower.Settings(MOUNT, "/", "s3://b/", "stdin", "f", 3_600_000, 60_000, options),
+                        context, LocalFile.temporarySpace()),
+                lease, context, new Follower.Settings(MOUNT, "/", "s3://b/", "stdin", "f", 3_600_000, 60_000, options),
                 _ -> {});
         rounds.next();
         assertEquals(List.of("a/old"), keys());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,6 +21,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
@@ -122,7 +124,7 @@ class LocalFollowTest {
     }
 
     private Running follow() {
-        Running running = start(Watching.ALL_CHANGES, "inotify", false, new Hints());
+        Running running = start(Watching.INOTIFY, "inotify", false, new Hints());
         catchUp(true);
         return running;
     }
@@ -138,6 +140,18 @@ class LocalFollowTest {
             followers.forEach(running -> running.end.getNow(null));
             return state().requests().served() >= request;
         });
+    }
+
+    /** Waits as wait_for_source does, and returns why the wait for {@code path} fails, or null. */
+    private String obstacle(boolean isComplete, String path) {
+        state();
+        long request = namespace.sources().change(MOUNT, ROOT, new SourceChange.Request(isComplete)).requests().last();
+        return Await.value("the follower's answer", this::state, now -> now.isAnswered(request, isComplete))
+                .obstacle(request, isComplete, path);
+    }
+
+    private List<String> keys() {
+        return items(MOUNT).stream().map(item -> BytePaths.of(item.key())).toList();
     }
 
     private void shell(String script) throws Exception {
@@ -213,7 +227,7 @@ class LocalFollowTest {
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
-                catchUp(true);
+                catchUp(false);
                 assertEqualsImport();
             }
         });
@@ -226,13 +240,13 @@ class LocalFollowTest {
         follow();
         label("a", "a/sub/x", "grown", "replaced", "renamed", "hard");
         shell("echo new > tmp");
-        catchUp(true);
+        catchUp(false);
         shell("""
                 echo more >> grown; mv tmp replaced
                 mkdir -p new/dir; mv renamed new/dir/file
                 mv a b; mkdir a; touch a/other b/sub/later
                 ln hard another""");
-        catchUp(true);
+        catchUp(false);
         followers.getFirst().hints.lose();
         catchUp(true);
         assertEqualsImport();
@@ -283,7 +297,7 @@ class LocalFollowTest {
         label("next", "next/x", "new", "old", "gone", "twin");
         shell("rm -r current gone; mv next current; mv new old");
         if (follows) {
-            start(Watching.ALL_CHANGES, "inotify", true, new Hints());
+            start(Watching.INOTIFY, "inotify", true, new Hints());
             catchUp(true);
         } else {
             new TreeImport(namespace, options(MOUNT)).run();
@@ -363,7 +377,7 @@ class LocalFollowTest {
         first.stop();
         namespace.setQuota(MOUNT, ROOT, 100_000, 0);
         shell("mv old new; rm gone");
-        start(Watching.ALL_CHANGES, "inotify", false, new Hints());
+        start(Watching.INOTIFY, "inotify", false, new Hints());
         Await.until("the problem is reported", () -> state().problem().contains("quota"));
         Await.until("the other file is deleted", () -> items(MOUNT).size() == 1);
         namespace.setQuota(MOUNT, ROOT, 200_000, 0);
@@ -374,12 +388,110 @@ class LocalFollowTest {
     }
 
     @Test
+    void aReplacedTopDirectoryIsFoundWithoutAnEvent() throws Exception {
+        shell("mkdir d; touch old d/a");
+        follow();
+        shell("mv ../source ../source.old; mkdir -p ../source/d; touch ../source/new ../source/d/a");
+        catchUp(false);
+        assertEquals(List.of("d/", "d/a", "new"), keys());
+
+        label("d/a");
+        shell("mv ../source.old/d/a ../source.old/d/b; touch d/later");
+        catchUp(false);
+        assertEqualsImport();
+        assertEquals(Map.of("d/a", "d/a"), labels());
+
+        shell("mv ../source ../source.older; mkdir ../source");
+        assertTrue(obstacle(false, "").contains("is empty and may not be mounted"));
+    }
+
+    @Test
+    void aFileSystemThatIsMountedBelowIsFoundWithoutAnEvent() throws Exception {
+        shell("mkdir 'in ner'; touch 'in ner/underneath'");
+        follow();
+        assumeTrue(new ProcessBuilder("mount", "-t", "tmpfs", "tmpfs", source.resolve("in ner").toString()).start()
+                .waitFor() == 0, "this user may not mount");
+        try {
+            shell("touch 'in ner/mounted'");
+            catchUp(false);
+            assertEquals(List.of("in ner/", "in ner/mounted"), keys());
+        } finally {
+            shell("umount -l 'in ner'");
+        }
+    }
+
+    @Test
+    void aWriteThroughANewHardLinkReachesEveryName() throws Exception {
+        shell("echo 1 > f; echo 1 > other");
+        follow();
+        shell("ln f g; echo more >> g");
+        catchUp(false);
+        assertEqualsImport();
+
+        catchUp(true);
+        // No event reaches the tree, so only the comparison of a complete wait finds this.
+        shell("ln other ../outside; echo more >> ../outside");
+        catchUp(true);
+        assertEqualsImport();
+        assertEquals(1, state().health().repairedEntries());
+        catchUp(true);
+        assertEquals(0, state().health().repairedEntries());
+        assertTrue(state().health().lastEventAtMillis() > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRenamePastAQuotaIsSetAsideAndKeepsItsLabels(boolean deletes) throws Exception {
+        shell("mkdir from small other; head -c 60000 /dev/zero > from/big; touch from/tiny");
+        follow();
+        label("from/big", "from/tiny");
+        namespace.setQuota(MOUNT, inode("small"), 50_000, 0);
+        shell("mv from/big from/tiny small; touch small/fits other/new");
+        assertTrue(obstacle(false, "").contains("quota"));
+        assertTrue(obstacle(true, "small").contains("quota"));
+        assertEquals(List.of("from/", "from/big", "other/", "other/new", "small/", "small/fits", "small/tiny"), keys());
+
+        if (deletes) {
+            shell("rm small/big");
+        } else {
+            namespace.setQuota(MOUNT, inode("small"), 100_000, 0);
+        }
+        assertNull(obstacle(false, ""));
+        assertEqualsImport();
+        assertEquals(deletes
+                ? Map.of("small/tiny", "from/tiny")
+                : Map.of("small/big", "from/big", "small/tiny", "from/tiny"), labels());
+        assertEquals(List.of(), state().problems());
+    }
+
+    @Test
+    void eachRejectedEntryIsAProblemAndTheOthersAreWritten() throws Exception {
+        shell("mkdir bytes inodes other; touch inodes/first");
+        follow();
+        namespace.setQuota(MOUNT, inode("bytes"), 50_000, 0);
+        namespace.setQuota(MOUNT, inode("inodes"), 0, 1);
+        shell("""
+                for f in a c; do head -c 60000 /dev/zero > ../$f; done; mv ../a ../c bytes
+                touch bytes/b other/x; mkdir -p inodes/new/deep; touch inodes/new/file""");
+        assertNull(obstacle(false, "other"));
+        assertTrue(obstacle(true, "inodes/new").contains("quota"));
+        assertEquals(List.of("bytes/", "bytes/b", "inodes/", "inodes/first", "other/", "other/x"), keys());
+        assertEquals(List.of("bytes/a", "bytes/c", "inodes/new"),
+                state().problems().stream().map(SourceHealth.Problem::path).sorted().toList());
+
+        namespace.setQuota(MOUNT, inode("bytes"), 500_000, 0);
+        namespace.setQuota(MOUNT, inode("inodes"), 0, 10);
+        Await.until("the retry has succeeded", () -> state().problem().isEmpty());
+        assertEqualsImport();
+    }
+
+    @Test
     void moreEventsThanFitAreReplacedByAComparison() throws Exception {
-        start(Watching.ALL_CHANGES, "inotify", false, new Hints(2_000));
+        start(Watching.INOTIFY, "inotify", false, new Hints(2_000));
         catchUp(true);
         long compared = state().comparedAtMillis();
         shell("touch $(seq 500)");
-        catchUp(true);
+        catchUp(false);
         assertEqualsImport();
         assertNotEquals(compared, state().comparedAtMillis());
     }
@@ -393,7 +505,7 @@ class LocalFollowTest {
         Runnable write = () -> CallContext.current().withEra(token).call(() -> namespace
                 .apply(new Mutation.Create(MOUNT, ROOT, FileName.of("stale" + ++imports), NewInode.file(0644)), null));
         write.run();
-        start(Watching.ALL_CHANGES, "inotify", false, new Hints());
+        start(Watching.INOTIFY, "inotify", false, new Hints());
         Await.until("the standby waits",
                 () -> notices.stream().anyMatch(text -> text.contains("because paused follows")));
         assertEquals(1, items(MOUNT).size());
@@ -457,12 +569,12 @@ class LocalFollowTest {
         shell("touch file");
         new TreeImport(namespace, options(MOUNT)).run();
         assertTrue(assertThrows(CompletionException.class,
-                start(Watching.ALL_CHANGES, "inotify", false, new Hints()).end::join).getMessage()
+                start(Watching.INOTIFY, "inotify", false, new Hints()).end::join).getMessage()
                 .contains("pass --delete"));
         followers.clear();
 
         shell("mv file ..");
-        start(Watching.ALL_CHANGES, "inotify", true, new Hints());
+        start(Watching.INOTIFY, "inotify", true, new Hints());
         Await.until("the problem is reported", () -> state().problem().contains("is empty and may not be mounted"));
         Files.delete(source);
         Await.until("the problem is reported", () -> state().problem().contains("No such file"));
@@ -488,10 +600,11 @@ class LocalFollowTest {
         } finally {
             shell("umount -l inner");
         }
-        catchUp(true);
+        assertTrue(obstacle(false, "").contains("inner is not mounted"));
         first.stop();
         shell("rm outer");
-        follow();
+        start(Watching.INOTIFY, "inotify", false, new Hints());
+        assertTrue(obstacle(true, "").contains("inner is not mounted"));
         assertEquals(List.of("inner/", "inner/mounted"),
                 items(MOUNT).stream().map(item -> BytePaths.of(item.key())).toList());
         assertTrue(state().problem().contains("inner is not mounted"), state().problem());
@@ -537,7 +650,7 @@ class LocalFollowTest {
         label("file");
         file.delete("first");
         file.write("second", UTF_8.encode("2"));
-        catchUp(true);
+        catchUp(false);
         assertEquals(List.of("nokv.imported", "user.label", "user.second"),
                 namespace.listXattrs(MOUNT, inode("file"), 0).stream().map(xattr -> xattr.name().escaped()).toList());
     }

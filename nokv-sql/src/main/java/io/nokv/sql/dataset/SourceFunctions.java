@@ -2,9 +2,11 @@ package io.nokv.sql.dataset;
 
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
@@ -16,6 +18,7 @@ import java.util.List;
 /** The functions on directories that follow a source. */
 final class SourceFunctions {
     private static final String WAIT = "WAIT_FOR_SOURCE";
+    private static final String COMPARE = "COMPARE_SOURCE";
     private static final String DROP = "DROP_SOURCE";
     private static final long POLL_NANOS = 25_000_000L;
 
@@ -28,27 +31,45 @@ final class SourceFunctions {
                 Computed.ofSession(WAIT, (v, frame) -> await((Execution) frame, (String) v[0], true))));
         table.add(WAIT, Signature.of(Column.Type.BIGINT, List.of(Column.Type.VARCHAR, Column.Type.BOOLEAN),
                 Computed.ofSession(WAIT, (v, frame) -> await((Execution) frame, (String) v[0], (Boolean) v[1]))));
+        table.add(COMPARE, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR),
+                Computed.ofSession(COMPARE, (v, frame) -> compare((Execution) frame, (String) v[0]))));
         table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR),
                 Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]))));
     }
 
-    /** Returns a version that has the changes of the source up to the call. */
+    /** Returns a version that has the changes of the source up to the call, or fails if the follower has set some of them aside. */
     private static long await(Execution x, String path, boolean isComplete) {
         Followed at = resolve(x, path);
-        long request = x.namespace().sources().change(at.mount, at.directory, new SourceChange.Request(isComplete))
-                .requests().last();
+        Source asked = x.namespace().sources().change(at.mount, at.directory, new SourceChange.Request(isComplete));
+        long request = asked.requests().last();
+        NamespaceView view = x.views().current();
+        String below = asked.directory() == at.directory
+                ? ""
+                : SourceHealth.relativePath(view.pathOf(at.mount, asked.directory()),
+                        view.pathOf(at.mount, at.directory));
         return CallContext.current().withMaxStalenessMillis(0).call(() -> {
             while (true) {
                 x.cancellation().sleep(POLL_NANOS);
                 Source source = x.namespace().sources().list(at.mount, 0).stream()
-                        .filter(each -> each.directory() == at.directory && each.requests().last() >= request)
+                        .filter(each -> each.directory() == asked.directory() && each.requests().last() >= request)
                         .findFirst().orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND,
                                 "the source of " + path + " was dropped during the wait"));
-                if (source.requests().served() >= request) {
+                if (source.isAnswered(request, isComplete)) {
+                    String obstacle = source.obstacle(request, isComplete, below);
+                    if (obstacle != null) {
+                        throw SqlState.WRONG_OBJECT_STATE.failure(path + " lacks changes of its source: "
+                                + obstacle + "; the column problems of the table sources lists all open problems");
+                    }
                     return x.namespace().readVersion();
                 }
             }
         });
+    }
+
+    /** Requests a comparison without waiting for it, and returns the address of the source. */
+    private static String compare(Execution x, String path) {
+        Followed at = resolve(x, path);
+        return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Request(true)).address();
     }
 
     private static String drop(Execution x, String path) {

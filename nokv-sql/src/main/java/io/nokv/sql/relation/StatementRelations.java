@@ -47,7 +47,7 @@ public final class StatementRelations implements RelationResolver {
     private static final int MAX_EXPANDED_VIEWS = 1_000;
 
     private static final Set<String> SCALARS_WITH_EFFECTS = Set.of("set_config", "setseed", "nextval", "setval",
-            "pg_cancel_backend", "pg_terminate_backend", "drop_source", "wait_for_source");
+            "pg_cancel_backend", "pg_terminate_backend", "compare_source", "drop_source", "wait_for_source");
 
     private final TempDefinitions temporary;
     private final Function<String, @Nullable ViewDefinition> stored;

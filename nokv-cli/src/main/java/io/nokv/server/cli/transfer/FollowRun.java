@@ -45,10 +45,10 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
 
     int ofDirectory(ImportOptions source, String given) {
         Events events = follow.events(false);
-        LocalMirror.Watching watching = events != Events.INOTIFY
-                ? LocalMirror.Watching.NONE
-                : isLocal(given) ? LocalMirror.Watching.ALL_CHANGES : LocalMirror.Watching.SOME_CHANGES;
-        if (watching == LocalMirror.Watching.SOME_CHANGES) {
+        LocalMirror.Watching watching = events == Events.INOTIFY
+                ? LocalMirror.Watching.INOTIFY
+                : LocalMirror.Watching.NONE;
+        if (events == Events.INOTIFY && !isLocal(given)) {
             notice("inotify does not report the changes that other machines make in " + given
                     + "; only comparisons find them");
         }

@@ -4,7 +4,10 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceHealth.AccessTimes;
 import io.nokv.proto.fsmeta.v1.ChangeSourceRequest;
+import io.nokv.proto.fsmeta.v1.SourceHealthInfo;
 import io.nokv.proto.fsmeta.v1.SourceInfo;
 
 /** Converts sources and their changes to and from messages. */
@@ -12,20 +15,45 @@ public final class WireSources {
     private WireSources() {}
 
     public static SourceInfo source(Source source) {
-        return SourceInfo.newBuilder().setDirectory(source.directory()).setAddress(source.address())
+        SourceInfo.Builder out = SourceInfo.newBuilder().setDirectory(source.directory()).setAddress(source.address())
                 .setEvents(source.events()).setFollower(source.follower()).setActive(source.isActive())
                 .setCaughtUpAtMs(source.caughtUpAtMillis()).setComparedAtMs(source.comparedAtMillis())
                 .setProblem(source.problem()).setLastRequest(source.requests().last())
                 .setLastCompleteRequest(source.requests().lastComplete()).setServed(source.requests().served())
-                .setToken(source.lease().token()).setReports(source.lease().reports()).setMemo(source.lease().memo())
-                .build();
+                .setToken(source.lease().token()).setReports(source.lease().reports()).setMemo(source.lease().memo());
+        return (source.health().equals(SourceHealth.UNKNOWN) ? out : out.setHealth(health(source.health()))).build();
+    }
+
+    private static SourceHealthInfo health(SourceHealth health) {
+        SourceHealthInfo.Builder out = SourceHealthInfo.newBuilder().setLastEventAtMs(health.lastEventAtMillis())
+                .setRejectedEvents(health.rejectedEvents()).setRepairedEntries(health.repairedEntries())
+                .setAppliedRequest(health.answers().applied()).setComparedRequest(health.answers().compared())
+                .setFailedRequest(health.answers().failed());
+        if (health.accessTimes() != AccessTimes.UNKNOWN) {
+            out.setMaintainsAtime(health.accessTimes() == AccessTimes.MAINTAINED);
+        }
+        for (SourceHealth.Problem problem : health.problems()) {
+            out.addProblemsBuilder().setPath(problem.path()).setMessage(problem.message())
+                    .setSinceMs(problem.sinceMillis()).setFailsWaits(problem.failsWaits());
+        }
+        return out.build();
+    }
+
+    private static SourceHealth health(SourceHealthInfo info) {
+        AccessTimes known = info.getMaintainsAtime() ? AccessTimes.MAINTAINED : AccessTimes.NOT_MAINTAINED;
+        return new SourceHealth(info.getLastEventAtMs(), info.getRejectedEvents(), info.getRepairedEntries(),
+                info.hasMaintainsAtime() ? known : AccessTimes.UNKNOWN,
+                info.getProblemsList().stream().map(problem -> new SourceHealth.Problem(problem.getPath(),
+                        problem.getMessage(), problem.getSinceMs(), problem.getFailsWaits())).toList(),
+                new SourceHealth.Answers(info.getAppliedRequest(), info.getComparedRequest(), info.getFailedRequest()));
     }
 
     public static Source source(SourceInfo info) {
         return new Source(info.getDirectory(), info.getAddress(), info.getEvents(), info.getFollower(),
                 info.getActive(), info.getCaughtUpAtMs(), info.getComparedAtMs(), info.getProblem(),
                 new Source.Requests(info.getLastRequest(), info.getLastCompleteRequest(), info.getServed()),
-                new Source.Lease(info.getToken(), info.getReports(), info.getMemo()));
+                new Source.Lease(info.getToken(), info.getReports(), info.getMemo()),
+                info.hasHealth() ? health(info.getHealth()) : SourceHealth.UNKNOWN);
     }
 
     public static ChangeSourceRequest request(String mount, long directory, SourceChange change) {
@@ -36,7 +64,7 @@ public final class WireSources {
         } else if (change instanceof SourceChange.Report report) {
             out.getReportBuilder().setToken(report.token()).setLagMs(report.lagMillis())
                     .setComparedMs(report.comparedMillis()).setServed(report.served()).setProblem(report.problem())
-                    .setMemo(report.memo()).setRelease(report.releases());
+                    .setMemo(report.memo()).setRelease(report.releases()).setHealth(health(report.health()));
         } else if (change instanceof SourceChange.Request request) {
             out.getRequestBuilder().setComplete(request.isComplete());
         } else {
@@ -52,7 +80,8 @@ public final class WireSources {
             case CLAIM ->
                 new SourceChange.Claim(claim.getAddress(), claim.getEvents(), claim.getFollower(), claim.getLeaseMs());
             case REPORT -> new SourceChange.Report(report.getToken(), report.getLagMs(), report.getComparedMs(),
-                    report.getServed(), report.getProblem(), report.getMemo(), report.getRelease());
+                    report.getServed(), report.getProblem(), report.getMemo(), report.getRelease(),
+                    report.hasHealth() ? health(report.getHealth()) : SourceHealth.UNKNOWN);
             case REQUEST -> new SourceChange.Request(request.getRequest().getComplete());
             case DROP -> new SourceChange.Drop();
             case CHANGE_NOT_SET -> throw new NamespaceException(Reason.INVALID_ARGUMENT,

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
@@ -58,16 +59,21 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
             if (change instanceof SourceChange.Claim) {
                 runner.requireCurrentFormat("following a source");
             }
-            return attempts.runContended(txn -> change(txn, mounts.reads(txn, mount), directory, change)).value();
+            boolean storesHealth = change instanceof SourceChange.Report && runner.pendingUpgrade() == null;
+            return attempts.runContended(txn -> change(txn, mounts.reads(txn, mount), directory, change, storesHealth))
+                    .value();
         });
     }
 
-    private Source change(Txn txn, NamespaceReads reads, long directory, SourceChange change) {
+    private Source change(Txn txn, NamespaceReads reads, long given, SourceChange change, boolean storesHealth) {
         mounts.admit(txn, reads.mount, reads.mountName);
-        if (directory <= 0 || !isInTree(reads, directory)) {
+        if (given <= 0 || !isInTree(reads, given)) {
             throw new NamespaceException(Reason.NOT_FOUND,
-                    "directory " + directory + " does not exist in mount " + reads.mountName);
+                    "directory " + given + " does not exist in mount " + reads.mountName);
         }
+        long directory = change instanceof SourceChange.Request
+                ? reads.ancestors().nearestOrRoot(given, at -> txn.get(SourceRecord.key(reads.mount, at)) != null)
+                : given;
         byte[] key = SourceRecord.key(reads.mount, directory);
         byte[] stored = txn.get(key);
         if (stored == null && !(change instanceof SourceChange.Claim)) {
@@ -89,7 +95,7 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                 holdsLease = claim(txn, reads.mount, row, claim, now);
             }
             case SourceChange.Report report -> {
-                report(row, report, now);
+                report(row, report, storesHealth ? report.health() : SourceHealth.UNKNOWN, now);
                 holdsLease = true;
             }
             case SourceChange.Request request -> {
@@ -193,19 +199,26 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         row.leaseMillis = claim.leaseMillis();
         row.reportedAtMillis = now;
         row.problem = "";
+        row.health = row.health.with(List.of(), SourceHealth.Answers.NONE);
         return true;
     }
 
-    private static void report(SourceRecord row, SourceChange.Report report, long now) {
+    private static void report(SourceRecord row, SourceChange.Report report, SourceHealth health, long now) {
         requireLength("problem", report.problem(), 0, Source.MAX_TEXT_BYTES);
         requireLength("memo", report.memo(), 0, Source.MAX_MEMO_BYTES);
         if (report.token() != row.token || row.leaseMillis == 0) {
             throw new NamespaceException(Reason.FENCED, "the source has been claimed by " + row.follower);
         }
+        validate(health);
+        // After a restore, the follower may answer requests that the row does not have yet.
+        long last = row.requests.last();
+        SourceHealth.Answers answers = new SourceHealth.Answers(Math.clamp(health.answers().applied(), 0, last),
+                Math.clamp(health.answers().compared(), 0, last), Math.clamp(health.answers().failed(), 0, last));
         long served = Math.clamp(report.served(), row.requests.served(), row.requests.last());
         if (now >= row.reportedAtMillis && now - row.reportedAtMillis < RENEW_MILLIS && !report.releases()
                 && report.comparedMillis() < 0 && served == row.requests.served()
-                && report.problem().equals(row.problem) && report.memo().equals(row.memo)) {
+                && report.problem().equals(row.problem) && report.memo().equals(row.memo)
+                && answers.equals(row.health.answers()) && health.problems().equals(row.health.problems())) {
             return;
         }
         row.reports++;
@@ -218,5 +231,22 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         row.requests = new Source.Requests(row.requests.last(), row.requests.lastComplete(), served);
         row.problem = report.problem();
         row.memo = report.memo();
+        row.health = health.with(health.problems(), answers);
+    }
+
+    private static void validate(SourceHealth health) {
+        long bytes = health.problems().stream()
+                .mapToLong(problem -> (problem.path() + problem.message()).getBytes(UTF_8).length).sum();
+        if (health.problems().size() > SourceHealth.MAX_PROBLEMS || bytes > SourceHealth.MAX_PROBLEM_BYTES) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a source can have at most " + SourceHealth.MAX_PROBLEMS + " problems of "
+                            + SourceHealth.MAX_PROBLEM_BYTES + " bytes, not " + health.problems().size() + " of "
+                            + bytes + " bytes");
+        }
+        if (health.lastEventAtMillis() < 0 || health.rejectedEvents() < -1 || health.repairedEntries() < -1
+                || health.problems().stream().anyMatch(problem -> problem.sinceMillis() < 0)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the health of a source has a negative time, or a count below -1");
+        }
     }
 }

@@ -1,0 +1,61 @@
+package io.nokv.load.directory;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.nokv.load.input.InputException;
+import io.nokv.load.tree.BytePaths;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Detects the file systems that are mounted or unmounted below a directory. Neither causes an event of inotify. */
+final class MountTable {
+    private static final Path TABLE = Path.of("/proc/self/mountinfo");
+    private static final int MOUNT_POINT_FIELD = 4;
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+
+    /** The mounts at each path, as the table's fields that identify them. */
+    private Map<String, String> mounts = Map.of();
+
+    /**
+     * Returns the paths whose mounts have changed since the last call.
+     *
+     * @param top the absolute path of the directory, without symlinks; like the results, one of the {@link BytePaths}
+     */
+    Set<String> changes(String top) {
+        String prefix = top.endsWith("/") ? top : top + "/";
+        Map<String, String> current = new HashMap<>();
+        for (String line : read().split("\n", -1)) {
+            String[] fields = line.split(" ", MOUNT_POINT_FIELD + 2);
+            String point = fields.length > MOUNT_POINT_FIELD ? unescape(fields[MOUNT_POINT_FIELD]) : "";
+            if (point.length() > prefix.length() && point.startsWith(prefix)) {
+                current.merge(point.substring(prefix.length()), fields[0] + " " + fields[2] + " " + fields[3] + "\n",
+                        String::concat);
+            }
+        }
+        Set<String> changed = new HashSet<>(mounts.keySet());
+        changed.addAll(current.keySet());
+        changed.removeIf(path -> current.getOrDefault(path, "").equals(mounts.get(path)));
+        mounts = current;
+        return changed;
+    }
+
+    private static String read() {
+        try {
+            return Files.readString(TABLE, ISO_8859_1);
+        } catch (IOException e) {
+            throw new InputException("cannot read the table of mounts in " + TABLE + ": " + e, e);
+        }
+    }
+
+    private static String unescape(String field) {
+        return ESCAPE.matcher(field).replaceAll(
+                octal -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(octal.group(1), 8))));
+    }
+}
