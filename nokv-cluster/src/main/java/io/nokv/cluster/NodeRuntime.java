@@ -370,8 +370,8 @@ public final class NodeRuntime implements AutoCloseable {
         }
 
         @Override
-        public @Nullable String pendingUpgrade() {
-            return format.pendingUpgrade();
+        public @Nullable String pendingUpgrade(int format) {
+            return NodeRuntime.this.format.pendingUpgrade(format);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.nokv.cluster.member;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
@@ -16,20 +17,24 @@ import io.nokv.lsm.WriteBatch;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Activates this release's format in a cluster, once every member and gateway runs the release. The leader of the root decides, and records the
- * decision in the root. It is never reverted, and nodes of earlier releases are refused from then on. Thread-safe.
+ * Activates the newest format that every member and gateway of a cluster supports. The leader of the root decides, and records the decision in
+ * the root. It is never reverted, and nodes of earlier releases are refused from then on. Thread-safe.
  */
 public final class FormatActivation {
     private static final System.Logger LOG = System.getLogger(FormatActivation.class.getName());
     private static final byte[] KEY = {'f'};
     private static final long RETRY_NANOS = 1_000_000_000L;
-    /** The response is empty if the format is active, and otherwise says why it is not. */
-    private static final Call<Boolean, String> ACTIVATE = new Call<>(92, "activate format", Codec.BOOLEAN, Codec.TEXT);
+    /** The response is empty if the format is active, and otherwise says why it is not. Release 0.4.0 knows only this call. */
+    private static final Call<Boolean, String> ACTIVATE_4 = new Call<>(92, "activate format 4", Codec.BOOLEAN,
+            Codec.TEXT);
+    /** The same for the format in the request. */
+    private static final Call<Long, String> ACTIVATE = new Call<>(93, "activate format", Codec.LONG, Codec.TEXT);
 
     private final Membership membership;
     private final Supplier<SortedMap<Long, String>> gateways;
@@ -37,9 +42,12 @@ public final class FormatActivation {
     private final Ports ports;
     private final BooleanSupplier isolated;
     private final Router router;
-    private final Router.Endpoint<Boolean, String> coordinator;
+    private final Router.Endpoint<Boolean, String> activation4;
+    private final Router.Endpoint<Long, String> activation;
+    private final AtomicInteger active = new AtomicInteger(Releases.OLDEST_PROTOCOL);
+    /** Keeps the write of an older format from following that of a newer one. */
+    private final FairMutex recording;
     private volatile @Nullable LedRegion root;
-    private volatile boolean isActive;
 
     /** @param gateways returns the addresses of the live gateways by id */
     public FormatActivation(Membership membership, Supplier<SortedMap<Long, String>> gateways, Peers peers,
@@ -50,17 +58,19 @@ public final class FormatActivation {
         this.router = router;
         this.isolated = isolated;
         this.ports = ports;
-        this.coordinator = router.endpoint(ACTIVATE, (region, _, _) -> activate(region));
+        this.recording = new FairMutex(ports.scheduler());
+        this.activation4 = router.endpoint(ACTIVATE_4, (region, _, _) -> activate(region, 4));
+        this.activation = router.endpoint(ACTIVATE, (region, format, _) -> activate(region, Math.toIntExact(format)));
     }
 
-    /** Returns whether this node has learned that the format is active. A leader of the root knows before it issues a timestamp. Does not wait. */
-    public boolean isKnownActive() {
-        return isActive;
+    /** Returns the newest format that this node knows to be active. A leader of the root knows before it issues a timestamp. Does not wait. */
+    public int knownActive() {
+        return active.get();
     }
 
     /** Returns null if the format is active, and otherwise the reason why it is not. Waits for the coordinator until this node knows that it is. */
-    public @Nullable String pendingUpgrade() {
-        if (isActive) {
+    public @Nullable String pendingUpgrade(int format) {
+        if (active.get() >= format) {
             return null;
         }
         Patience patience = Patience.ofClient(ports, isolated);
@@ -68,24 +78,27 @@ public final class FormatActivation {
             // An earlier release does not know the call, and its refusal looks like a passing overload.
             String address = router.isLocal(route) ? null : membership.addressOf(route.leader());
             NodeStatus leader = address == null ? null : peers.status(address, Peers.STATUS_MILLIS);
-            return leader != null && leader.protocol() < Releases.PROTOCOL
+            return leader != null && leader.protocol() < format
                     ? reasonFor(route.leader(), leader)
-                    : coordinator.once(route, true, patience);
+                    : format == 4
+                            ? activation4.once(route, true, patience)
+                            : activation.once(route, (long) format, patience);
         });
         if (!reason.isEmpty()) {
             return reason;
         }
-        isActive = true;
+        active.accumulateAndGet(format, Math::max);
         return null;
     }
 
     /** Reads the decision as the new leader of the root, and keeps trying to activate the format while that leadership lasts. */
     public void lead(LedRegion led) {
-        if (RootRows.of(led.engine()).get(KEY) != null) {
-            isActive = true;
+        byte[] stored = RootRows.of(led.engine()).get(KEY);
+        if (stored != null) {
+            active.accumulateAndGet(stored[0], Math::max);
         }
         root = led;
-        if (!isActive) {
+        if (active.get() < Releases.PROTOCOL) {
             ports.scheduler().execute("format-activation", () -> retry(led));
         }
     }
@@ -95,7 +108,7 @@ public final class FormatActivation {
             return;
         }
         try {
-            if (activate(RootRows.REGION).isEmpty()) {
+            if (activate(RootRows.REGION, Releases.PROTOCOL).isEmpty()) {
                 return;
             }
         } catch (NokvException e) {
@@ -104,12 +117,12 @@ public final class FormatActivation {
         ports.scheduler().after(RETRY_NANOS, "format-activation", () -> retry(led));
     }
 
-    private String activate(long region) {
+    private String activate(long region, int format) {
         LedRegion led = root;
         if (led == null || led.isClosed()) {
             throw Router.notLeader(region);
         }
-        if (isActive) {
+        if (active.get() >= format) {
             return "";
         }
         // A coordinator of this release admits no new node of an earlier one, so the members cannot change for the worse.
@@ -122,17 +135,34 @@ public final class FormatActivation {
         }
         others.remove(membership.id());
         Map<Long, NodeStatus> responses = peers.statusOfAll(others, Peers.STATUS_MILLIS, ports.scheduler());
+        int supported = Releases.PROTOCOL;
+        String reason = "";
         for (long id : others.keySet()) {
             NodeStatus node = responses.get(id);
-            if (node == null || node.id() != id || node.protocol() < Releases.PROTOCOL) {
-                return reasonFor(id, node != null && node.id() == id ? node : null);
+            if (node == null || node.id() != id) {
+                return reasonFor(id, null);
+            }
+            supported = Math.min(supported, node.protocol());
+            if (reason.isEmpty() && node.protocol() < format) {
+                reason = reasonFor(id, node);
             }
         }
-        WriteBatch batch = new WriteBatch();
-        batch.put(Family.LOCAL, KEY, new byte[]{Releases.PROTOCOL});
-        led.engine().submit(batch).awaitDurable();
-        isActive = true;
-        return "";
+        record(led, supported);
+        return reason;
+    }
+
+    private void record(LedRegion led, int format) {
+        recording.acquire();
+        try {
+            if (format > active.get()) {
+                WriteBatch batch = new WriteBatch();
+                batch.put(Family.LOCAL, KEY, new byte[]{(byte) format});
+                led.engine().submit(batch).awaitDurable();
+                active.accumulateAndGet(format, Math::max);
+            }
+        } finally {
+            recording.release();
+        }
     }
 
     private static String reasonFor(long id, @Nullable NodeStatus node) {

@@ -12,9 +12,9 @@ import java.util.TreeMap;
  * their nodes stop before the first one is upgraded.
  */
 public final class Releases {
-    /** The protocol between nodes that this release speaks. */
-    public static final int PROTOCOL = 4;
-    /** That of release 0.3.0, with which this one can run until the {@linkplain FormatActivation new format is active}. */
+    /** The protocol between nodes that this release speaks. It has the number of the storage format. */
+    public static final int PROTOCOL = 5;
+    /** That of release 0.3.0, with which this one can run until a {@linkplain FormatActivation later format is active}. */
     public static final int OLDEST_PROTOCOL = 3;
     static final String UPGRADE = "runs release 0.2.0 or earlier; stop all nodes, then start each with the new release";
 

@@ -132,7 +132,7 @@ final class ExecutorContents implements Contents {
     @Override
     public BlobOwnership shareBlobs(String mount, String owner) {
         return changing.pass(() -> {
-            parts.runner.requireCurrentFormat("sharing blobs between mounts");
+            parts.runner.requireFormat(4, "sharing blobs between mounts");
             return parts.attempts.run(txn -> BlobOwners.share(txn, parts.mounts.reads(txn, mount), owner)).value();
         });
     }

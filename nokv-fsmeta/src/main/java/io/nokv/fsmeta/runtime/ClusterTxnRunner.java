@@ -84,8 +84,8 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     }
 
     @Override
-    public @Nullable String pendingUpgrade() {
-        return kv.pendingUpgrade();
+    public @Nullable String pendingUpgrade(int format) {
+        return kv.pendingUpgrade(format);
     }
 
     @Override

@@ -62,19 +62,19 @@ public interface TxnRunner extends AutoCloseable {
     }
 
     /**
-     * Returns why rows of this release's format may not be written yet, or null if they may. Only a cluster that is being upgraded has a reason, and
+     * Returns why rows of a storage format, 4 or later, may not be written yet, or null if they may. Only a cluster that is being upgraded has a reason, and
      * only until null is first returned does this ask another node.
      */
-    default @Nullable String pendingUpgrade() {
+    default @Nullable String pendingUpgrade(int format) {
         return null;
     }
 
     /** Throws UNSUPPORTED_VERSION while an upgrade is {@linkplain #pendingUpgrade pending}. The message starts with {@code feature}. */
-    default void requireCurrentFormat(String feature) {
-        String reason = pendingUpgrade();
+    default void requireFormat(int format, String feature) {
+        String reason = pendingUpgrade(format);
         if (reason != null) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    feature + " requires release 0.4.0 or later on every node, but " + reason);
+                    feature + " requires release 0." + format + ".0 or later on every node, but " + reason);
         }
     }
 

@@ -35,7 +35,7 @@ class AnchorsTest {
     private TxnRunner store(Ports ports) {
         return new ForwardingTxnRunner(new ReferenceTxnRunner(ports)) {
             @Override
-            public @Nullable String pendingUpgrade() {
+            public @Nullable String pendingUpgrade(int format) {
                 return pendingUpgrade;
             }
 

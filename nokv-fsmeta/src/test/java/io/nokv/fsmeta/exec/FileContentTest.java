@@ -142,7 +142,7 @@ class FileContentTest {
         try (NamespaceUnderTest mixed = NamespaceUnderTest
                 .open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
                     @Override
-                    public String pendingUpgrade() {
+                    public String pendingUpgrade(int format) {
                         return "node 2 runs release 0.3.0";
                     }
                 })) {

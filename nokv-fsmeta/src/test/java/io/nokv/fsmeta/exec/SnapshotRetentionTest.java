@@ -124,7 +124,7 @@ class SnapshotRetentionTest {
         try (NamespaceUnderTest mixed = NamespaceUnderTest
                 .open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
                     @Override
-                    public String pendingUpgrade() {
+                    public String pendingUpgrade(int format) {
                         return pending.get();
                     }
                 })) {

@@ -102,7 +102,7 @@ class UserTableTest {
         try (NamespaceUnderTest mixed = NamespaceUnderTest
                 .open(ports -> new ForwardingTxnRunner(new ReferenceTxnRunner(ports)) {
                     @Override
-                    public String pendingUpgrade() {
+                    public String pendingUpgrade(int format) {
                         return "node 2 runs 0.3.0";
                     }
                 })) {

@@ -93,8 +93,8 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     }
 
     @Override
-    public String pendingUpgrade() {
-        return store.pendingUpgrade();
+    public String pendingUpgrade(int format) {
+        return store.pendingUpgrade(format);
     }
 
     @Override

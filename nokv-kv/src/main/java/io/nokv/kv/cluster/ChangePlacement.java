@@ -91,7 +91,7 @@ final class ChangePlacement {
     private void learnSince() {
         long pause = UPGRADE_NANOS;
         try {
-            if (!closed && host.pendingUpgrade() == null) {
+            if (!closed && host.pendingUpgrade(4) == null) {
                 since = root.call(Bytes.EMPTY, true, regions.clientPatience());
                 return;
             }

@@ -134,7 +134,7 @@ final class Claims {
         Promise<Void> collected = region.countersCollected();
         if (!collected.isDone()) {
             WaitFree.refuse();
-            boolean mayTakeOver = host.pendingUpgrade() == null;
+            boolean mayTakeOver = host.pendingUpgrade(4) == null;
             if (region.beginCollectingCounters()) {
                 try {
                     if (!mayTakeOver || !takeOver(region)) {

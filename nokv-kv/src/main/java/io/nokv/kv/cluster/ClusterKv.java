@@ -97,8 +97,8 @@ public final class ClusterKv implements TransactionalStore {
     }
 
     /** See {@link KvNode.Host#pendingUpgrade}. */
-    public @Nullable String pendingUpgrade() {
-        return host.pendingUpgrade();
+    public @Nullable String pendingUpgrade(int format) {
+        return host.pendingUpgrade(format);
     }
 
     @Override

@@ -194,7 +194,7 @@ final class GarbageCollection {
 
     /** Returns whether every node supports kept versions. May wait. */
     boolean keepsVersions() {
-        return host.pendingUpgrade() == null;
+        return host.pendingUpgrade(4) == null;
     }
 
     /** Keeps the cluster's readable versions, until the hold is closed or this node's lease expires. Waits for a round that is in flight. */

@@ -85,8 +85,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             return 0;
         }
 
-        /** Returns why rows and messages of this release's format may not be used yet, or null if they may. May wait. */
-        default @Nullable String pendingUpgrade() {
+        /** Returns why rows and messages of a storage format, 4 or later, may not be used yet, or null if they may. May wait. */
+        default @Nullable String pendingUpgrade(int format) {
             return null;
         }
 
@@ -211,11 +211,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         }
     }
 
-    /** Polls until the format is active, so that commits need not wait for the answer. */
+    /** Polls until format 4 is active, so that commits need not wait for the answer. */
     private void awaitFormat(long delayNanos) {
         ports.scheduler().after(delayNanos, "format", () -> {
             if (!closed) {
-                attempt("format", () -> isFormatActive = host.pendingUpgrade() == null);
+                attempt("format", () -> isFormatActive = host.pendingUpgrade(4) == null);
                 if (!isFormatActive) {
                     awaitFormat(REPORT_NANOS);
                 }

@@ -59,7 +59,7 @@ final class LockResolver {
     private final Router.Endpoint<Questions, List<CheckTxnStatus.Outcome>> statuses;
     private final Router.Endpoint<ResolveLock.Request, Long> resolve;
 
-    /** @param isFormatActive whether every node is known to run this release; must not wait */
+    /** @param isFormatActive whether format 4 is known to be active; must not wait */
     LockResolver(Regions regions, KvCounters counters, BooleanSupplier isFormatActive) {
         this.isFormatActive = isFormatActive;
         this.regions = regions;

@@ -144,7 +144,7 @@ final class LogSurveys {
      */
     Result fetch(Request request, Patience patience) {
         while (true) {
-            boolean isShared = TimeLimit.within(patience::leftNanos, host::pendingUpgrade) == null;
+            boolean isShared = TimeLimit.within(patience::leftNanos, () -> host.pendingUpgrade(4)) == null;
             Response response = isShared ? root.call(Bytes.EMPTY, request, patience) : serve(request);
             Result result = response.result;
             if (result != null) {

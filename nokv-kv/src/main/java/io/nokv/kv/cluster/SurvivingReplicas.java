@@ -42,7 +42,7 @@ final class SurvivingReplicas {
     byte @Nullable [] read(RegionDescriptor region, byte[] key) {
         for (Peer peer : region.peers()) {
             long node = peer.storeId();
-            if (node == host.id() || (!host.isUnreachable(node) && host.pendingUpgrade() == null)) {
+            if (node == host.id() || (!host.isUnreachable(node) && host.pendingUpgrade(4) == null)) {
                 List<byte[]> found = node == host.id() ? readOwn(key) : rpc.send(node, READ, key, CALL_NANOS).await();
                 if (!found.isEmpty()) {
                     return found.getFirst();

@@ -14,9 +14,10 @@ import java.util.Set;
 final class Schema {
     /**
      * Formats 1 and 2 lack {@link #SHARED_TABLES}, and format 3 lacks {@link #VERSIONED_KEYS} and {@link #KEPT_VERSIONS}. The rows of format 1 are converted after this number is
-     * stored, which keeps earlier releases out.
+     * stored, which keeps earlier releases out. Format 5 only adds kinds of rows.
      */
-    static final int FORMAT = 4;
+    static final int FORMAT = 5;
+    private static final int VERSIONED_FORMAT = 4;
     /** The format of {@link #TABLES} with {@link #SHARED_TABLES}. A new store starts with it, and is then migrated like any other. */
     private static final int SHARED_FORMAT = 3;
     /** An expression over {@code nokv.store}: the stored lifetime clock, or else the time of the last version. It is 0 for a new store. */
@@ -80,13 +81,17 @@ final class Schema {
     private static final String LIFETIME = """
             ALTER TABLE nokv.store ADD COLUMN IF NOT EXISTS lifetime bigint NOT NULL DEFAULT 0""";
 
-    /**
-     * Puts a growing number into the primary key of every row that most commits write; see {@link StoreRow} and {@link HotRows}. It ends the leases of
-     * earlier releases. They cannot join again, because their insert into {@code servers} lacks the new column.
-     */
-    private static final List<String> VERSIONED_KEYS = List.of("UPDATE nokv.writers SET owner = ''",
+    /** Stores the format, and ends the leases of earlier releases. */
+    private static final List<String> END_OF_LEASES = List.of("UPDATE nokv.writers SET owner = ''",
             "DELETE FROM nokv.servers",
-            "UPDATE nokv.store SET format = " + FORMAT + ", leader = '', token = token + 1",
+            "UPDATE nokv.store SET format = " + FORMAT + ", leader = '', token = token + 1");
+
+    /** Rejects an active server of an earlier release that read the format just before the migration. */
+    private static final String ONLY_THIS_FORMAT = "ALTER TABLE nokv.servers DROP CONSTRAINT IF EXISTS servers_format,"
+            + " ADD CONSTRAINT servers_format CHECK (format = " + FORMAT + ")";
+
+    /** Puts a growing number into the primary key of every row that most commits write; see {@link StoreRow} and {@link HotRows}. */
+    private static final List<String> VERSIONED_KEYS = List.of(
             "ALTER TABLE nokv.servers ADD COLUMN format integer NOT NULL",
             "ALTER TABLE nokv.past ADD COLUMN base bigint",
             "ALTER TABLE nokv.store ADD COLUMN revision bigint NOT NULL DEFAULT 0",
@@ -180,9 +185,14 @@ final class Schema {
             statement.execute(
                     "INSERT INTO nokv.claims VALUES ('', 0, now()) ON CONFLICT (key) DO UPDATE SET used = now()");
             statement.execute("SET LOCAL lock_timeout = '2s'");
-            if (requireUnused(statement, " FOR UPDATE") < FORMAT) {
-                create(statement, VERSIONED_KEYS);
-                create(statement, KEPT_VERSIONS);
+            int format = requireUnused(statement, " FOR UPDATE");
+            if (format < FORMAT) {
+                create(statement, END_OF_LEASES);
+                if (format < VERSIONED_FORMAT) {
+                    create(statement, VERSIONED_KEYS);
+                    create(statement, KEPT_VERSIONS);
+                }
+                statement.execute(ONLY_THIS_FORMAT);
             }
             statement.execute("COMMIT");
         } catch (SQLException e) {

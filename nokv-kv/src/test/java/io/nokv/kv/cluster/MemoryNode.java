@@ -173,7 +173,7 @@ public final class MemoryNode implements KvNode.Host {
     }
 
     @Override
-    public String pendingUpgrade() {
+    public String pendingUpgrade(int format) {
         return cluster.pendingUpgrade;
     }
 

@@ -72,7 +72,7 @@ public record Backup(String name, long version, String layout, List<Part> parts,
 
     /** Returns whether the parts hold the rows of a cluster or a PostgreSQL store, and not the files of one store. */
     public boolean hasRows() {
-        return layout.equals(RowBackups.LAYOUT) || layout.equals(RowBackups.FIRST_LAYOUT);
+        return RowBackups.LAYOUTS.contains(layout);
     }
 
     public long bytes() {

@@ -85,7 +85,7 @@ final class NodeHints implements LeaderHints {
 
     @Override
     public GetRoutesResponse routes(String name, long inode) {
-        String pending = kv.store().pendingUpgrade();
+        String pending = kv.store().pendingUpgrade(4);
         if (pending != null) {
             throw new NamespaceException(Reason.UNSUPPORTED,
                     "routing to leaders requires release 0.4.0 or later on every node, but " + pending);

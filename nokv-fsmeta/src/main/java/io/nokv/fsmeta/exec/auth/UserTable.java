@@ -279,7 +279,7 @@ public final class UserTable implements Users {
                     "invalid access key: its id must have 16 to 128 characters from A-Z 0-9, and its verifier 64 "
                             + "hexadecimal digits; create keys with nokv user create-key");
         }
-        runner.requireCurrentFormat("an access key");
+        runner.requireFormat(4, "an access key");
         return update(name, (users, record) -> {
             if (users.values().stream().flatMap(user -> user.accessKeys().stream())
                     .anyMatch(key -> key.id().equals(id))) {

@@ -124,7 +124,7 @@ public final class BackupHolds {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the TTL of a hold must be between 1 ms and 100 years, not " + ttlMillis + " ms");
         }
-        runner.requireCurrentFormat("a hold on the blobs of a backup");
+        runner.requireFormat(4, "a hold on the blobs of a backup");
         return attempts.runContended(txn -> {
             Rows before = rows(txn);
             List<HoldRecord> others = live(txn);

@@ -110,7 +110,7 @@ public final class BlobCollector {
             return BackgroundRounds.NEVER;
         }
         // A node of release 0.3.0 would not collect for the regions that it leads.
-        List<Long> anchors = regionWorker != null && runner.pendingUpgrade() == null
+        List<Long> anchors = regionWorker != null && runner.pendingUpgrade(4) == null
                 ? List.of()
                 : Anchors.all(view, mount);
         long retained = Math.max(before.horizon(), runner.history().retainedFrom());
@@ -143,7 +143,7 @@ public final class BlobCollector {
         if (horizon == null) {
             return BackgroundRounds.NEVER;
         }
-        if (runner.pendingUpgrade() != null) {
+        if (runner.pendingUpgrade(4) != null) {
             return POLL_NANOS;
         }
         Visits own = visits.computeIfAbsent(mount, _ -> new Visits(runner, mount));

@@ -117,7 +117,7 @@ public final class Horizons {
                 pins.filter(version -> version < horizon && before.keeps(version)).sorted().distinct().boxed()
                         .toList());
         if (!after.equals(before)) {
-            boolean hasRows = runner.pendingUpgrade() == null;
+            boolean hasRows = runner.pendingUpgrade(4) == null;
             txn.put(ContentKeys.horizon(mount), (hasRows ? new HorizonRecord(horizon, List.of()) : after).encode());
             Topic.HORIZON.announce(txn, mount);
             if (hasRows && !stored.equals(after.pinned())) {

@@ -79,7 +79,7 @@ public final class JournalService implements Journals {
         requireBetween("the retention of a journal in milliseconds", retentionMillis, 0, MAX_RETENTION_MILLIS);
         requireBetween("the size limit of a journal", maxBytes, 0, Long.MAX_VALUE);
         return changing.pass(() -> {
-            runner.requireCurrentFormat("a journal");
+            runner.requireFormat(4, "a journal");
             parts.mounts.change(mount, txn -> store(txn, mount,
                     retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
                     maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes));

@@ -61,7 +61,7 @@ final class RegionalLocks implements LockService {
     private void checkUpgrade() {
         long now = ports.clock().monotonicNanos();
         if (!held.isRegional() && now - upgradeCheckedNanos >= UPGRADE_CHECK_NANOS) {
-            if (runner.pendingUpgrade() == null) {
+            if (runner.pendingUpgrade(4) == null) {
                 held.becomeRegional();
             }
             upgradeCheckedNanos = now;

@@ -57,7 +57,7 @@ public final class AnchorCleaner {
         List<Long> anchors = Anchors.all(view, mount);
         for (long anchor : anchors.subList(1, anchors.size())) {
             if (Anchors.of(runner, mount, Keys.kindEnd(mount, anchor, RowKind.UPLOAD)) != anchor
-                    && isEmpty(view, mount, anchor) && runner.pendingUpgrade() == null) {
+                    && isEmpty(view, mount, anchor) && runner.pendingUpgrade(4) == null) {
                 remove(mount, anchor);
             }
         }

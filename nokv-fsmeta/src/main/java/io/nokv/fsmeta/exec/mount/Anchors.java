@@ -85,7 +85,7 @@ public final class Anchors {
                     .get(txn.version(), ConcurrentHashMap::new);
             Listing listing = known.get(anchor);
             if (listing == null || listing.version > txn.version()) {
-                if (!listsInRoot && runner.pendingUpgrade() == null) {
+                if (!listsInRoot && runner.pendingUpgrade(4) == null) {
                     listsInRoot = true;
                 }
                 byte[] key = keyOf(mount, anchor);

@@ -298,7 +298,7 @@ public final class Mounts {
     public Mount setStorage(String name, MountStorage storage) {
         storage.validate();
         if (!storage.equals(MountStorage.NONE)) {
-            runner.requireCurrentFormat("the storage settings of a mount");
+            runner.requireFormat(4, "the storage settings of a mount");
         }
         return change(name, txn -> {
             long number = number(txn, name);

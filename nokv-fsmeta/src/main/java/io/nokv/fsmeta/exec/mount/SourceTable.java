@@ -57,9 +57,9 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
     public Source change(String mount, long directory, SourceChange change) {
         return changing.pass(() -> {
             if (change instanceof SourceChange.Claim) {
-                runner.requireCurrentFormat("following a source");
+                runner.requireFormat(4, "following a source");
             }
-            boolean storesHealth = change instanceof SourceChange.Report && runner.pendingUpgrade() == null;
+            boolean storesHealth = change instanceof SourceChange.Report && runner.pendingUpgrade(5) == null;
             return attempts.runContended(txn -> change(txn, mounts.reads(txn, mount), directory, change, storesHealth))
                     .value();
         });

@@ -76,7 +76,7 @@ final class SpreadGroups {
     }
 
     private void reserve() {
-        boolean mayMove = runner.pendingUpgrade() == null;
+        boolean mayMove = runner.pendingUpgrade(4) == null;
         GroupFenceRecord before = attempts.run(txn -> {
             GroupFence stored = GroupFence.read(txn, mount);
             GroupFence row = mayMove ? stored.movedIfPossible(txn, mount) : stored;

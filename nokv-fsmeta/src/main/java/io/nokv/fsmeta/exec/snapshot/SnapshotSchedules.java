@@ -79,7 +79,7 @@ public final class SnapshotSchedules {
                                 + kept);
             }
         }
-        runner.requireCurrentFormat("a snapshot schedule");
+        runner.requireFormat(4, "a snapshot schedule");
         long owner = CallContext.current().actorId();
         return attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);

@@ -32,7 +32,7 @@ public final class SnapshotSpace {
         if (all.stream().noneMatch(snapshot -> snapshot.mount() == mount)) {
             return List.of();
         }
-        runner.requireCurrentFormat("estimating the space of snapshots");
+        runner.requireFormat(4, "estimating the space of snapshots");
         List<Long> bytes = runner.history().estimateBytes(versions(exact), versions(withHistory));
         return IntStream.range(0, all.size()).filter(i -> all.get(i).mount() == mount)
                 .mapToObj(i -> new Space(all.get(i).root(), all.get(i).version(), bytes.get(i)))

@@ -118,7 +118,7 @@ public final class Snapshots {
             Horizons.pin(txn, reads, version);
             long now = expiry.startMillis(txn);
             SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
-                    .withHistory(SettingsRows.snapshotsKeepHistory(txn) || runner.pendingUpgrade() != null);
+                    .withHistory(SettingsRows.snapshotsKeepHistory(txn) || runner.pendingUpgrade(4) != null);
             SnapshotInfo published = info(name, root, version, record);
             if (ttlMillis != 0) {
                 Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
@@ -160,7 +160,7 @@ public final class Snapshots {
 
     /** Makes a snapshot keep only its own version, also in a retired mount. */
     public SnapshotInfo narrow(String name, long root, long version) {
-        runner.requireCurrentFormat("narrowing a snapshot");
+        runner.requireFormat(4, "narrowing a snapshot");
         return attempts.run(txn -> {
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
@@ -174,7 +174,7 @@ public final class Snapshots {
 
     /** Sets whether new snapshots keep all later versions, and returns {@code keeps}. */
     public boolean setKeepsHistory(boolean keeps) {
-        runner.requireCurrentFormat("changing the snapshot settings");
+        runner.requireFormat(4, "changing the snapshot settings");
         return attempts.run(txn -> {
             if (keeps) {
                 txn.delete(Keys.exactSnapshots());

@@ -242,7 +242,7 @@ public final class Reclaimer {
         if (worker.shouldStop(mount) || latest(mount).directory(root) == null) {
             return NEVER;
         }
-        if (regions != null && runner.pendingUpgrade() == null) {
+        if (regions != null && runner.pendingUpgrade(4) == null) {
             return new SpreadReclaim(regions, mount).run(root, () -> worker.shouldStop(mount)) ? NEVER : RETRY_MILLIS;
         }
         reclaim(mount, null, root, REST, () -> worker.shouldStop(mount));

@@ -15,12 +15,12 @@ import io.grpc.Status;
 import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.Releases;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
  * Names the caller's cluster in every call between nodes, and rejects calls from another cluster. Only {@code GetNode} is exempt, because it is how
- * a node learns the other side's cluster. Commands send no id and are accepted. Once the current format is active, calls from nodes of an earlier
+ * a node learns the other side's cluster. Commands send no id and are accepted. Once a format is active, calls from nodes of an earlier
  * release are rejected too, also on the streams that they have open.
  */
 final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
@@ -32,12 +32,12 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
             .withDescription("the cluster has been upgraded and refuses earlier releases; upgrade this node");
 
     private final Supplier<String> clusterId;
-    private final BooleanSupplier isFormatActive;
+    private final IntSupplier activeFormat;
 
     /** @param clusterId returns the id of this node's cluster, or an empty string while that is unknown */
-    ClusterIdHeader(Supplier<String> clusterId, BooleanSupplier isFormatActive) {
+    ClusterIdHeader(Supplier<String> clusterId, IntSupplier activeFormat) {
         this.clusterId = clusterId;
-        this.isFormatActive = isFormatActive;
+        this.activeFormat = activeFormat;
     }
 
     @Override
@@ -70,21 +70,28 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
                             .withDescription("this node belongs to the cluster " + own + ", not to " + caller));
         }
         boolean isExchange = GrpcNodeCalls.SERVICE.equals(method.getServiceName());
-        if (headers.containsKey(PROTOCOL) || (caller == null && !isExchange)) {
+        int protocol = protocolOf(headers);
+        if (protocol >= Releases.PROTOCOL || (caller == null && !isExchange)) {
             return next.startCall(call, headers);
         }
-        if (isFormatActive.getAsBoolean()) {
+        if (activeFormat.getAsInt() > protocol) {
             return refuse(call, OUTDATED);
         }
-        return isExchange ? untilActive(next.startCall(call, headers)) : next.startCall(call, headers);
+        return isExchange ? untilOutdated(next.startCall(call, headers), protocol) : next.startCall(call, headers);
     }
 
-    /** Fails the stream at its first message after the activation. */
-    private <Q> ServerCall.Listener<Q> untilActive(ServerCall.Listener<Q> listener) {
+    /** Release 0.3.0 sends no header. */
+    private static int protocolOf(Metadata headers) {
+        String protocol = headers.get(PROTOCOL);
+        return protocol == null ? Releases.OLDEST_PROTOCOL : Integer.parseInt(protocol);
+    }
+
+    /** Fails the stream at its first message after the activation of a later format. */
+    private <Q> ServerCall.Listener<Q> untilOutdated(ServerCall.Listener<Q> listener, int protocol) {
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onMessage(Q message) {
-                if (isFormatActive.getAsBoolean()) {
+                if (activeFormat.getAsInt() > protocol) {
                     // Other threads may be sending responses, so the call cannot be closed from here.
                     throw OUTDATED.asRuntimeException();
                 }

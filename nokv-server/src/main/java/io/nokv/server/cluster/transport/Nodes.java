@@ -46,6 +46,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -65,17 +66,17 @@ public final class Nodes implements Peers {
 
     private volatile Supplier<String> clusterId = () -> "";
     private volatile BooleanSupplier isolated = () -> false;
-    private volatile BooleanSupplier refusesEarlierReleases = () -> false;
+    private volatile IntSupplier activeFormat = () -> Releases.OLDEST_PROTOCOL;
     private final ClusterIdHeader header = new ClusterIdHeader(() -> clusterId.get(),
-            () -> refusesEarlierReleases.getAsBoolean());
+            () -> activeFormat.getAsInt());
 
     public Nodes(ChannelCredentials credentials) {
         this.credentials = credentials;
     }
 
     /** Makes these the connections of a node, whose calls name its cluster. */
-    public void belongTo(Supplier<String> ownClusterId, BooleanSupplier ownIsolation, BooleanSupplier isFormatActive) {
-        refusesEarlierReleases = isFormatActive;
+    public void belongTo(Supplier<String> ownClusterId, BooleanSupplier ownIsolation, IntSupplier ownActiveFormat) {
+        activeFormat = ownActiveFormat;
         clusterId = ownClusterId;
         isolated = ownIsolation;
     }

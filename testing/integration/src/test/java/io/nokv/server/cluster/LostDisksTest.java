@@ -153,7 +153,7 @@ class LostDisksTest {
             assertTrue(status.contains("belongs to another cluster: " + own)
                     && status.contains("No further node may fail"), status);
             try (Nodes calls = new Nodes(InsecureChannelCredentials.create())) {
-                calls.belongTo(() -> own, () -> false, () -> false);
+                calls.belongTo(() -> own, () -> false, () -> 3);
                 assertTrue(assertThrows(StatusRuntimeException.class, () -> calls.at(cluster.address(2), 60_000)
                         .listRegions(ListRegionsRequest.getDefaultInstance())).getMessage().contains("not to " + own));
             }

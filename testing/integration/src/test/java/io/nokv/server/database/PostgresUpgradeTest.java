@@ -119,6 +119,9 @@ class PostgresUpgradeTest {
         // Release 0.3.0 joins with this statement, possibly after it has checked the format.
         assertEquals("23502", assertThrows(SQLException.class, () -> postgres.execute(address.database(),
                 "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0)")).getSQLState());
+        // Release 0.4.0 does so with this one.
+        assertEquals("23514", assertThrows(SQLException.class, () -> postgres.execute(address.database(),
+                "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0, 4)")).getSQLState());
     }
 
     @ParameterizedTest
@@ -146,7 +149,7 @@ class PostgresUpgradeTest {
             assertRecentHistory(database.namespace());
         }
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
-        assertEquals(4, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        assertEquals(5, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
         try (Database database = open(address, !active)) {
             assertWhole(database);
             assertChangeable(database);
