@@ -32,6 +32,11 @@ _OPTIONS = [
     ("grpc.http2.max_pings_without_data", 0),
 ]
 
+# gRPC's own fork handlers wait for its threads, and also block them. If a channel reconnects at that moment, fork() never returns.
+# The relays do not need those handlers. The core reads this variable when the first channel opens.
+if tuple(map(int, grpc.__version__.split(".")[:2])) < (1, 80):
+    os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
+
 # The process that has started the gRPC core, or None.
 _grpc_pid: int | None = None
 

@@ -16,6 +16,7 @@ import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -158,7 +160,10 @@ class PythonClientTest {
             tests.environment().putAll(Map.of("PYTHONPATH", installation.get().toString(), "NOKV_SERVERS",
                     cluster.grpcAddresses(), "NOKV_CA_FILE", Certificates.file("ca.crt").toString(), "NOKV_OPEN_SERVER",
                     "127.0.0.1:" + served.server.port(), "NOKV_DESCRIPTOR", descriptor.toString()));
+            tests.environment().put("PYTHONFAULTHANDLER", "1");
             Process process = tests.start();
+            // JUnit's timeout cannot interrupt a read from a pipe.
+            var _ = process.onExit().orTimeout(Tier.size(10, 60), TimeUnit.MINUTES).exceptionally(_ -> abort(process));
             try {
                 String output = converse(process, command -> control(command, cluster, open));
                 assertEquals(0, process.waitFor(), output);
@@ -168,6 +173,17 @@ class PythonClientTest {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
             }
+        }
+    }
+
+    /** Ends the tests and their children with a signal on which Python prints the stacks of its threads. */
+    private static Process abort(Process process) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -ABRT \"$@\"", "sh", "" + process.pid()));
+        process.descendants().forEach(child -> command.add("" + child.pid()));
+        try {
+            return new ProcessBuilder(command).start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
