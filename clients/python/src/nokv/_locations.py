@@ -13,6 +13,7 @@ from typing import Any, Mapping
 import fsspec
 
 from nokv._forks import protected
+from nokv._s3 import with_policy
 from nokv._storage import local_path, prefixes_of, s3_options
 from nokv.admin import Storage
 from nokv.errors import NokvError, PermissionDenied
@@ -131,7 +132,7 @@ class LocationReader:
         elif content.version_id and not content.etag:
             raise NokvError("UNSUPPORTED", f"cannot read version {content.version_id} of {location}: only S3 has version ids")
         # The class is chosen directly, so that "::" in a stored location cannot chain further file systems.
-        kind = fsspec.get_filesystem_class(scheme)
+        kind = with_policy(fsspec.get_filesystem_class(scheme))
         filesystem = protected(kind(**{**kind._get_kwargs_from_urls(location), **options}))
 
         def verify() -> None:

@@ -13,6 +13,7 @@ from fsspec.implementations.local import LocalFileSystem
 from nokv._checksums import read_verified
 from nokv._forks import protected
 from nokv._locations import LocationReader
+from nokv._s3 import with_policy
 from nokv._storage import local_path, s3_options
 from nokv.client import Client
 from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError
@@ -64,6 +65,9 @@ class FsspecBlobStore:
 
     def _root(self) -> tuple[Any, str]:
         # fsspec caches its file systems by process, so this is cheap.
+        scheme, directory = fsspec.core.split_protocol(self._url)
+        if scheme in ("s3", "s3a"):
+            return protected(with_policy(fsspec.get_filesystem_class(scheme))(**self._options)), directory
         filesystem, directory = fsspec.core.url_to_fs(self._url, **self._options)
         return protected(filesystem), directory
 
@@ -116,7 +120,7 @@ class MountBlobStore(FsspecBlobStore):
 
     def _root(self) -> tuple[Any, str]:
         if self._url.startswith("s3://"):
-            return protected(fsspec.filesystem("s3", **self._options)), self._url[len("s3://"):]
+            return super()._root()
         return LocalFileSystem(), local_path(self._url) or self._url
 
     def _require_owner(self, claim: bool) -> None:

@@ -3,6 +3,7 @@ package io.nokv.content;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.content.MissingBytesException.Kind;
+import io.nokv.content.s3.S3Clients;
 import io.nokv.content.store.S3Objects;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Xattr;
@@ -15,7 +16,6 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /** The S3 object of a location. Each response must come from the pinned state of the object, so a reader never gets a mix of two. Thread-safe. */
 final class S3Location implements PrefixSource.Reader {
@@ -23,7 +23,7 @@ final class S3Location implements PrefixSource.Reader {
     private static final String MUTABLE_VERSION = "null";
     private static final Pattern S3_ETAG = Pattern.compile("[0-9a-f]{32}(-[0-9]+)?");
 
-    private final S3Client client;
+    private final S3Clients client;
     private final long inode;
     private final Content content;
     private final Supplier<List<Xattr>> xattrs;
@@ -31,7 +31,7 @@ final class S3Location implements PrefixSource.Reader {
     private @Nullable String accepted;
 
     /** @param xattrs reads the file's extended attributes, which say whether the checksum of an unpinned location is an ETag */
-    S3Location(S3Client client, long inode, Content content, Supplier<List<Xattr>> xattrs) {
+    S3Location(S3Clients client, long inode, Content content, Supplier<List<Xattr>> xattrs) {
         this.client = client;
         this.inode = inode;
         this.content = content;

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /** The settings of a mount, and the blob store and the S3 client that they select. A running client follows a change of the settings. Thread-safe. */
 final class Stores implements AutoCloseable {
@@ -204,7 +203,7 @@ final class Stores implements AutoCloseable {
         }
     }
 
-    synchronized S3Client client(MountStorage storage) throws IOException {
+    synchronized S3Clients client(MountStorage storage) throws IOException {
         S3Settings wanted = s3;
         if (wanted.endpoint() == null && !storage.s3Endpoint().isEmpty()) {
             wanted = wanted.withEndpoint(URI.create(storage.s3Endpoint()));
@@ -213,7 +212,7 @@ final class Stores implements AutoCloseable {
             wanted = wanted.withRegion(storage.s3Region());
         }
         try {
-            return clients.computeIfAbsent(wanted, S3Clients::open).client();
+            return clients.computeIfAbsent(wanted, S3Clients::open);
         } catch (S3SettingsException e) {
             throw new IOException("cannot reach the S3 storage of mount " + mount + ": " + e.getMessage(), e);
         }

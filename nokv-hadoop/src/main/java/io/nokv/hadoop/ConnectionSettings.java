@@ -32,7 +32,7 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
 
     record Tls(boolean isEnabled, String caFile, String certificateFile, String keyFile) {}
 
-    record S3(@Nullable URI endpoint, String region, Login keys) {}
+    record S3(@Nullable URI endpoint, String region, Login keys, String caBundle, boolean requesterPays) {}
 
     /** The configuration as it applies to one host: {@code fs.nokv.host.HOST.OPTION} overrides {@code fs.nokv.OPTION}. */
     private record Options(Configuration configuration, String host) {
@@ -46,6 +46,15 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
 
         String text(String option) {
             return configuration.getTrimmed(key(option), "");
+        }
+
+        /** {@link Configuration#getBoolean} would take a misspelled value for the default, and could turn TLS off. */
+        boolean flag(String option, boolean otherwise) throws IOException {
+            String value = text(option);
+            if (!value.isEmpty() && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+                throw new IOException(key(option) + " must be true or false, not \"" + value + "\"");
+            }
+            return value.isEmpty() ? otherwise : Boolean.parseBoolean(value);
         }
 
         /** Also searches Hadoop's credential providers. */
@@ -100,14 +109,7 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
         String certificateFile = options.text("certificate.file");
         String keyFile = options.text("key.file");
         requireBothOrNeither("certificate.file", certificateFile, "key.file", keyFile);
-        // Configuration.getBoolean would take a misspelled value for false, and send plain text.
-        String enabled = options.text("tls");
-        if (!enabled.isEmpty() && !enabled.equalsIgnoreCase("true") && !enabled.equalsIgnoreCase("false")) {
-            throw new IOException(options.key("tls") + " must be true or false, not \"" + enabled + "\"");
-        }
-        boolean isEnabled = enabled.isEmpty()
-                ? !caFile.isEmpty() || !certificateFile.isEmpty()
-                : Boolean.parseBoolean(enabled);
+        boolean isEnabled = options.flag("tls", !caFile.isEmpty() || !certificateFile.isEmpty());
         return new Tls(isEnabled, caFile, certificateFile, keyFile);
     }
 
@@ -117,7 +119,7 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
         String endpoint = options.text("s3.endpoint");
         try {
             return new S3(endpoint.isEmpty() ? null : S3Settings.parseEndpoint(endpoint), options.text("s3.region"),
-                    keys);
+                    keys, options.text("s3.ca.bundle"), options.flag("s3.requester.pays", false));
         } catch (S3SettingsException e) {
             throw new IOException(options.key("s3.endpoint") + ": " + e.getMessage(), e);
         }
@@ -159,7 +161,9 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
 
     ContentOptions contentOptions() {
         S3Settings settings = S3Settings.DEFAULT.withEndpoint(s3.endpoint())
-                .withRegion(s3.region().isEmpty() ? null : s3.region());
+                .withRegion(s3.region().isEmpty() ? null : s3.region())
+                .withCaBundle(s3.caBundle().isEmpty() ? null : Path.of(s3.caBundle()))
+                .withRequesterPays(s3.requesterPays());
         return ContentOptions.DEFAULT.withS3(
                 s3.keys().name().isEmpty() ? settings : settings.withKeys(s3.keys().name(), s3.keys().secret()));
     }

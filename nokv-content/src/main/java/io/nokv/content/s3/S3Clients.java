@@ -1,6 +1,9 @@
 package io.nokv.content.s3;
 
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
@@ -10,26 +13,41 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** The factory of all S3 clients. An instance owns one client and its credentials. Thread-safe. */
+/**
+ * The factory of all S3 clients. An instance owns one client, its credentials and its retry policy. Send every request within
+ * {@link #retries}. Thread-safe.
+ */
 public final class S3Clients implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(S3Clients.class.getName());
+
     private final S3Credentials credentials;
     private final S3Client client;
+    private final S3RetryPolicy retries;
 
-    private S3Clients(S3Credentials credentials, S3Client client) {
+    private S3Clients(S3Credentials credentials, S3Client client, S3RetryPolicy retries) {
         this.credentials = credentials;
         this.client = client;
+        this.retries = retries;
+    }
+
+    /** Creates a client that logs its retries. See {@link #open(S3Settings, Consumer)}. */
+    public static S3Clients open(S3Settings given) {
+        return open(given, notice -> LOG.log(System.Logger.Level.INFO, notice));
     }
 
     /**
      * Creates a client without sending a request. A service other than AWS is addressed in the path style.
      *
+     * @param notices receives a message for each retry
      * @throws S3SettingsException if a setting is invalid, or if no source of credentials is configured
      */
-    public static S3Clients open(S3Settings given) {
+    public static S3Clients open(S3Settings given, Consumer<String> notices) {
         S3Settings settings = given.withDefaultEndpoint();
         S3Credentials credentials = new S3Credentials(settings);
         URI endpoint = settings.endpoint();
         S3ClientBuilder builder = configure(S3Client.builder(), endpoint, credentials);
+        builder.overrideConfiguration(builder.overrideConfiguration().toBuilder()
+                .addExecutionInterceptor(new RequestHeaders(settings.requesterPays())).build());
         if (endpoint != null) {
             // Many other services reject the checksum trailers that the SDK sends by default.
             builder.endpointOverride(endpoint).forcePathStyle(true)
@@ -38,13 +56,14 @@ public final class S3Clients implements AutoCloseable {
             builder.crossRegionAccessEnabled(true);
         }
         try {
-            return new S3Clients(credentials, builder.build());
+            return new S3Clients(credentials, new HeadErrors(builder.build()),
+                    new S3RetryPolicy(credentials, settings.retryMillis(), notices));
         } catch (RuntimeException e) {
             throw new S3SettingsException("the AWS settings are invalid: " + e.getMessage(), e);
         }
     }
 
-    /** Gives the client of another AWS service, at {@code endpoint}, the credentials and the region of this one. */
+    /** Gives the client of another AWS service, at {@code endpoint}, the credentials, the region and the trust of this one. */
     public <B extends AwsClientBuilder<B, ?> & AwsSyncClientBuilder<B, ?>> B configure(B builder, URI endpoint) {
         return configure(builder, endpoint, credentials);
     }
@@ -54,6 +73,11 @@ public final class S3Clients implements AutoCloseable {
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder();
         if (endpoint != null && String.valueOf(endpoint.getHost()).matches("localhost|127\\.[\\d.]+|\\[::1]")) {
             http.proxyConfiguration(proxy -> proxy.useSystemPropertyValues(false).useEnvironmentVariablesValues(false));
+        }
+        Path bundle = credentials.caBundle();
+        if (bundle != null && (endpoint == null || !"http".equals(endpoint.getScheme()))) {
+            TrustManager[] trusted = CaBundle.trustManagers(bundle);
+            http.tlsTrustManagersProvider(() -> trusted);
         }
         return builder.httpClientBuilder(http).defaultsMode(DefaultsMode.LEGACY)
                 .credentialsProvider(credentials).region(credentials.region())
@@ -66,8 +90,13 @@ public final class S3Clients implements AutoCloseable {
         return client;
     }
 
+    public S3RetryPolicy retries() {
+        return retries;
+    }
+
     @Override
     public void close() {
+        retries.close();
         client.close();
         credentials.close();
     }

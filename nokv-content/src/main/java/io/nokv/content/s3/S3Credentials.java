@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
@@ -27,20 +30,35 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * The credentials and the region of a connection. The sources are those of the SDK's default chain, in its order. Unlike that chain, the first
- * source that is configured decides: if it fails, no other identity is used in its place.
+ * source that is configured decides: if it fails, no other identity is used in its place. Profile files are read again, so that keys can be rotated.
  */
 final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
-    private record Source(String name, Supplier<AwsCredentialsProvider> factory) {}
+    private enum Kind {
+        /** The keys never change. */
+        FIXED,
+        /** The provider obtains new keys by itself. */
+        RENEWED,
+        /** The provider is replaced when the profile files change. */
+        PROFILE
+    }
 
+    private record Source(String name, Kind kind, Supplier<AwsCredentialsProvider> factory) {}
+
+    private static final System.Logger LOG = System.getLogger(S3Credentials.class.getName());
+    private static final long RELOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String CREDENTIAL_KEYS = "aws_access_key_id|role_arn|credential_process|login_session|sso_.*";
     private static final String NONE_FOUND = "no AWS credentials were found; set AWS_ACCESS_KEY_ID and "
             + "AWS_SECRET_ACCESS_KEY, or pass --profile, --credentials-file or --no-sign-request";
 
     private final S3Settings settings;
-    private final ProfileFile profiles;
     private final String profileName;
     private final Source source;
+    private volatile ProfileFile profiles;
     private @Nullable AwsCredentialsProvider provider;
+    private long readAtNanos = System.nanoTime();
+    /** The last problem with the profile files that was logged. */
+    private String problem = "";
+    private final AtomicLong generation = new AtomicLong();
 
     /** @throws S3SettingsException if the profile cannot be read, or if no source is configured */
     S3Credentials(S3Settings settings) {
@@ -69,35 +87,38 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
     private Source choose() {
         AwsCredentialsProvider own = settings.credentials();
         if (own != null) {
-            return new Source("the application", () -> own);
+            return new Source("the application", own instanceof StaticCredentialsProvider ? Kind.FIXED : Kind.RENEWED,
+                    () -> own);
         }
         if (settings.anonymous()) {
-            return new Source("--no-sign-request", AnonymousCredentialsProvider::create);
+            return new Source("--no-sign-request", Kind.FIXED, AnonymousCredentialsProvider::create);
         }
         if (settings.credentialsFile() != null || settings.profile() != null) {
             return profileSource();
         }
         if (!System.getProperty(SdkSystemSetting.AWS_ACCESS_KEY_ID.property(), "").isBlank()) {
-            return new Source("the system properties", SystemPropertyCredentialsProvider::create);
+            return new Source("the system properties", Kind.FIXED, SystemPropertyCredentialsProvider::create);
         }
         if (value(SdkSystemSetting.AWS_ACCESS_KEY_ID).isPresent()) {
-            return new Source("the environment variables", EnvironmentVariableCredentialsProvider::create);
+            return new Source("the environment variables", Kind.FIXED, EnvironmentVariableCredentialsProvider::create);
         }
         if (value(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE).isPresent()) {
-            return new Source("AWS_WEB_IDENTITY_TOKEN_FILE", WebIdentityTokenFileCredentialsProvider::create);
+            return new Source("AWS_WEB_IDENTITY_TOKEN_FILE", Kind.RENEWED,
+                    WebIdentityTokenFileCredentialsProvider::create);
         }
         if (profileHasCredentials() || (!profileName.equals("default") && profiles.profile(profileName).isEmpty())) {
             return profileSource();
         }
         if (value(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI).isPresent()
                 || value(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI).isPresent()) {
-            return new Source("the container's endpoint", () -> ContainerCredentialsProvider.builder().build());
+            return new Source("the container's endpoint", Kind.RENEWED,
+                    () -> ContainerCredentialsProvider.builder().build());
         }
         // The role of this machine is not meant for a service other than AWS.
         if (settings.endpoint() != null) {
             throw new S3SettingsException(NONE_FOUND);
         }
-        return new Source("the instance metadata service (otherwise " + NONE_FOUND + ")",
+        return new Source("the instance metadata service (otherwise " + NONE_FOUND + ")", Kind.RENEWED,
                 InstanceProfileCredentialsProvider::create);
     }
 
@@ -119,7 +140,7 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
                     ? settings.credentialsFile() + " has no section [" + profileName + "] with credentials"
                     : "the AWS profile " + profileName + " does not exist or has no credentials; check ~/.aws/config");
         }
-        return new Source("the profile " + profileName, () -> ProfileCredentialsProvider.builder()
+        return new Source("the profile " + profileName, Kind.PROFILE, () -> ProfileCredentialsProvider.builder()
                 .profileFile(profiles).profileName(profileName).build());
     }
 
@@ -139,8 +160,57 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
                 .filter(name -> name != null && !name.isBlank()).findFirst().orElse("us-east-1"));
     }
 
+    /** Returns the file of private certificate authorities, from the settings, the environment or the profile, or null. */
+    @Nullable
+    Path caBundle() {
+        return settings.caBundle() != null
+                ? settings.caBundle()
+                : Stream.of(System.getenv("AWS_CA_BUNDLE"), profile().get("ca_bundle"))
+                        .filter(name -> name != null && !name.isBlank()).findFirst().map(Path::of).orElse(null);
+    }
+
+    /** Returns whether the source can replace a key that the service rejects. */
+    boolean canChange() {
+        return source.kind() != Kind.FIXED;
+    }
+
+    /** Returns a number that grows whenever changed profile files are adopted. */
+    long generation() {
+        return generation.get();
+    }
+
+    /** Adopts changed profile files, and returns the {@link #generation}. A file that is being rewritten leaves the previous keys in use. */
+    synchronized long reload() {
+        readAtNanos = System.nanoTime();
+        if (source.kind() != Kind.PROFILE) {
+            return generation.get();
+        }
+        ProfileFile previous = profiles;
+        AwsCredentialsProvider replaced = provider;
+        try {
+            profiles = read(settings.credentialsFile());
+            if (!profiles.equals(previous)) {
+                resolveFirst();
+                close(replaced);
+                generation.incrementAndGet();
+            }
+            problem = "";
+        } catch (RuntimeException e) {
+            profiles = previous;
+            if (!problem.equals(String.valueOf(e.getMessage()))) {
+                problem = String.valueOf(e.getMessage());
+                LOG.log(System.Logger.Level.WARNING,
+                        "cannot reload " + source.name() + ", so its previous credentials stay in use: " + problem);
+            }
+        }
+        return generation.get();
+    }
+
     @Override
     public synchronized AwsCredentials resolveCredentials() {
+        if (System.nanoTime() - readAtNanos > RELOAD_NANOS) {
+            reload();
+        }
         try {
             return provider == null ? resolveFirst() : provider.resolveCredentials();
         } catch (RuntimeException e) {
@@ -172,7 +242,11 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        if (settings.credentials() == null && provider instanceof SdkAutoCloseable closeable) {
+        close(provider);
+    }
+
+    private void close(@Nullable AwsCredentialsProvider unused) {
+        if (settings.credentials() == null && unused instanceof SdkAutoCloseable closeable) {
             closeable.close();
         }
     }

@@ -15,10 +15,26 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
  * @param credentialsFile a file in the format of {@code ~/.aws/credentials}, which then is the only source of credentials
  * @param anonymous whether requests are not signed
  * @param credentials the application's own source of credentials, which replaces all others
+ * @param caBundle a PEM file with certificate authorities that are trusted in addition to Java's
+ * @param requesterPays whether the owner of the credentials accepts the charges of a bucket with Requester Pays
+ * @param retryMillis how long a request is retried after its first temporary failure
  */
 public record S3Settings(@Nullable URI endpoint, @Nullable String region, @Nullable Path credentialsFile,
-        @Nullable String profile, boolean anonymous, @Nullable AwsCredentialsProvider credentials) {
+        @Nullable String profile, boolean anonymous, @Nullable AwsCredentialsProvider credentials,
+        @Nullable Path caBundle, boolean requesterPays, long retryMillis) {
+    public static final long DEFAULT_RETRY_MILLIS = 120_000;
     public static final S3Settings DEFAULT = new S3Settings(null, null, null, null, false);
+
+    public S3Settings {
+        if (retryMillis < 0) {
+            throw new S3SettingsException("the time for retries must not be negative, but is " + retryMillis + " ms");
+        }
+    }
+
+    public S3Settings(@Nullable URI endpoint, @Nullable String region, @Nullable Path credentialsFile,
+            @Nullable String profile, boolean anonymous, @Nullable AwsCredentialsProvider credentials) {
+        this(endpoint, region, credentialsFile, profile, anonymous, credentials, null, false, DEFAULT_RETRY_MILLIS);
+    }
 
     public S3Settings(@Nullable URI endpoint, @Nullable String region, @Nullable Path credentialsFile,
             @Nullable String profile, boolean anonymous) {
@@ -26,15 +42,33 @@ public record S3Settings(@Nullable URI endpoint, @Nullable String region, @Nulla
     }
 
     public S3Settings withEndpoint(@Nullable URI newEndpoint) {
-        return new S3Settings(newEndpoint, region, credentialsFile, profile, anonymous, credentials);
+        return new S3Settings(newEndpoint, region, credentialsFile, profile, anonymous, credentials, caBundle,
+                requesterPays, retryMillis);
     }
 
     public S3Settings withRegion(@Nullable String newRegion) {
-        return new S3Settings(endpoint, newRegion, credentialsFile, profile, anonymous, credentials);
+        return new S3Settings(endpoint, newRegion, credentialsFile, profile, anonymous, credentials, caBundle,
+                requesterPays, retryMillis);
     }
 
     public S3Settings withCredentials(AwsCredentialsProvider provider) {
-        return new S3Settings(endpoint, region, credentialsFile, profile, anonymous, provider);
+        return new S3Settings(endpoint, region, credentialsFile, profile, anonymous, provider, caBundle, requesterPays,
+                retryMillis);
+    }
+
+    public S3Settings withCaBundle(@Nullable Path file) {
+        return new S3Settings(endpoint, region, credentialsFile, profile, anonymous, credentials, file, requesterPays,
+                retryMillis);
+    }
+
+    public S3Settings withRequesterPays(boolean pays) {
+        return new S3Settings(endpoint, region, credentialsFile, profile, anonymous, credentials, caBundle, pays,
+                retryMillis);
+    }
+
+    public S3Settings withRetryMillis(long millis) {
+        return new S3Settings(endpoint, region, credentialsFile, profile, anonymous, credentials, caBundle,
+                requesterPays, millis);
     }
 
     public S3Settings withKeys(String accessKeyId, String secretKey) {

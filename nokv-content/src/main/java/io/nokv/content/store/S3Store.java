@@ -2,16 +2,18 @@ package io.nokv.content.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.content.s3.S3Clients;
 import io.nokv.fsmeta.api.BlobId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
@@ -22,15 +24,17 @@ public final class S3Store implements BlobStore {
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
 
+    private final S3Clients s3;
     private final S3Client client;
     private final String bucket;
     /** Empty, or ends with a slash. */
     private final String prefix;
 
     /** @param url {@code s3://bucket} or {@code s3://bucket/prefix} */
-    public S3Store(S3Client client, String url) {
+    public S3Store(S3Clients s3, String url) {
         String[] parts = (url.replaceFirst("/+$", "") + "/").substring("s3://".length()).split("/", 2);
-        this.client = client;
+        this.s3 = s3;
+        this.client = s3.client();
         this.bucket = parts[0];
         this.prefix = parts[1];
     }
@@ -41,7 +45,7 @@ public final class S3Store implements BlobStore {
 
     @Override
     public void read(BlobId blob, long offset, byte[] into) throws IOException {
-        S3Objects.read(client, bucket, key(blob), null, offset, into);
+        S3Objects.read(s3, bucket, key(blob), null, offset, into);
     }
 
     @Override
@@ -51,7 +55,7 @@ public final class S3Store implements BlobStore {
 
     @Override
     public void write(BlobId blob, byte[] bytes, int length) throws IOException {
-        S3Objects.call("write blob " + blob + " to " + this,
+        S3Objects.call(s3, "write blob " + blob + " to " + this,
                 () -> client.putObject(put -> put.bucket(bucket).key(key(blob)), RequestBody.fromContentProvider(
                         () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream")));
     }
@@ -59,7 +63,7 @@ public final class S3Store implements BlobStore {
     @Override
     public long size(BlobId blob) throws IOException {
         try {
-            return S3Objects.call("read blob " + blob + " of " + this,
+            return S3Objects.call(s3, "read blob " + blob + " of " + this,
                     () -> client.headObject(head -> head.bucket(bucket).key(key(blob))).contentLength());
         } catch (NoSuchFileException e) {
             return -1;
@@ -73,9 +77,19 @@ public final class S3Store implements BlobStore {
         }
         List<ObjectIdentifier> keys = blobs.stream().map(blob -> ObjectIdentifier.builder().key(key(blob)).build())
                 .toList();
-        for (S3Error error : S3Objects.call("delete blobs of " + this, () -> client
-                .deleteObjects(request -> request.bucket(bucket).delete(all -> all.objects(keys).quiet(true))))
-                .errors()) {
+        List<S3Error> errors = S3Objects.call(s3, "delete blobs of " + this, () -> {
+            List<S3Error> failed = client
+                    .deleteObjects(request -> request.bucket(bucket).delete(all -> all.objects(keys).quiet(true)))
+                    .errors();
+            // A successful response can report the temporary failures of single keys.
+            for (S3Error error : failed) {
+                if (String.valueOf(error.code()).matches("SlowDown|InternalError|ServiceUnavailable")) {
+                    throw new IOException(error.key() + ": " + error.code());
+                }
+            }
+            return failed;
+        });
+        for (S3Error error : errors) {
             if (!"NoSuchKey".equals(error.code())) {
                 throw new IOException("cannot delete s3://" + bucket + "/" + error.key() + ": " + error.code());
             }
@@ -87,11 +101,15 @@ public final class S3Store implements BlobStore {
         String token = null;
         do {
             String from = token;
-            ListObjectsV2Response page = S3Objects.call("list " + this,
-                    () -> client.listObjectsV2(list -> list.bucket(bucket).prefix(prefix).continuationToken(from)));
-            if (page.isTruncated() == null || (page.isTruncated() && page.nextContinuationToken() == null)) {
-                throw new IOException("cannot list " + this + ": the service sent an incomplete page");
-            }
+            ListObjectsV2Response page = S3Objects.call(s3, "list " + this, () -> {
+                ListObjectsV2Response response = client
+                        .listObjectsV2(list -> list.bucket(bucket).prefix(prefix).continuationToken(from));
+                if (response.isTruncated() == null
+                        || (response.isTruncated() && response.nextContinuationToken() == null)) {
+                    throw new IOException("the service sent an incomplete page");
+                }
+                return response;
+            });
             for (S3Object object : page.contents()) {
                 BlobId blob = BlobStore.parse(object.key().substring(prefix.length()));
                 if (blob != null) {
@@ -104,9 +122,18 @@ public final class S3Store implements BlobStore {
 
     @Override
     public @Nullable String owner() throws IOException {
-        try (InputStream in = S3Objects.call("read the owner of " + this,
-                () -> client.getObject(get -> get.bucket(bucket).key(prefix + OWNER)))) {
-            return new String(in.readNBytes(MAX_OWNER_BYTES), UTF_8).strip();
+        try {
+            return S3Objects.call(s3, "read the owner of " + this, () -> {
+                try (ResponseInputStream<GetObjectResponse> in = client
+                        .getObject(get -> get.bucket(bucket).key(prefix + OWNER))) {
+                    byte[] owner = in.readNBytes(MAX_OWNER_BYTES);
+                    Long size = in.response().contentLength();
+                    if (size != null && owner.length < Math.min(size, MAX_OWNER_BYTES)) {
+                        throw new IOException("the response ended early");
+                    }
+                    return new String(owner, UTF_8).strip();
+                }
+            });
         } catch (NoSuchFileException e) {
             return null;
         }
@@ -115,7 +142,7 @@ public final class S3Store implements BlobStore {
     @Override
     public void claim(String owner, boolean replace) throws IOException {
         try {
-            S3Objects.call("record the owner of " + this,
+            S3Objects.call(s3, "record the owner of " + this,
                     () -> client.putObject(
                             put -> put.bucket(bucket).key(prefix + OWNER).ifNoneMatch(replace ? null : "*"),
                             RequestBody.fromString(owner + "\n")));

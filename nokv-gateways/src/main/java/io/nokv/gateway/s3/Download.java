@@ -22,6 +22,11 @@ final class Download {
     private Download() {}
 
     static void answer(Answer answer, Request request, Objects objects) throws IOException {
+        for (String header : OVERRIDES) {
+            if (!HeaderText.isValid(request.query().getOrDefault("response-" + header, ""))) {
+                throw S3Error.INVALID_ARGUMENT.because("response-" + header + " must not contain a control character");
+            }
+        }
         StoredObject object = objects.find(request.bucket(), request.key(), request.version());
         answer.header("ETag", object.etag());
         Preconditions.of(request, "").check(object, S3Error.NOT_MODIFIED);
@@ -82,7 +87,7 @@ final class Download {
         object.headers().forEach(answer::header);
         for (String header : OVERRIDES) {
             if (request.has("response-" + header)) {
-                answer.header(header, request.query().get("response-" + header));
+                answer.header(header, HeaderText.encode(request.query().get("response-" + header)));
             }
         }
         if (range.isPartial) {

@@ -57,7 +57,7 @@ final class ObjectCalls {
 
     /** Reads the source of a copy, and checks its conditions. The copy gets the bytes of that read. */
     private Source source(Request request, Answer answer) {
-        String source = request.header(SOURCE);
+        String source = HeaderText.decode(request.header(SOURCE));
         int query = source.indexOf('?');
         String path = Uris.decode(query < 0 ? source : source.substring(0, query), false).replaceFirst("^/", "");
         Map<String, String> parameters = Uris.query(query < 0 ? null : source.substring(query + 1));

@@ -3,23 +3,29 @@ package io.nokv.gateway.s3;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What a client asks.
  *
  * @param path decoded, {@code /bucket/key}
  * @param query by name
- * @param headers by lower-case name; several of one name are joined with commas
+ * @param headers by lower-case name; several of one name are joined with commas. Each character of a value is one byte; see {@link HeaderText}
  * @param body as it comes, {@link PayloadBody} makes the object's bytes of it
  */
 record Request(String method, String path, SortedMap<String, String> query, SortedMap<String, String> headers,
         InputStream body) {
+    /** The parameters of a presigned URL that belong to its signature. */
+    private static final Pattern SIGNATURE = Pattern
+            .compile("x-amz-(algorithm|credential|date|expires|signedheaders|signature|security-token)");
+
     static Request of(HttpExchange exchange) {
         SortedMap<String, String> headers = new TreeMap<>();
         for (Map.Entry<String, List<String>> header : exchange.getRequestHeaders().entrySet()) {
@@ -30,6 +36,37 @@ record Request(String method, String path, SortedMap<String, String> query, Sort
         return new Request(exchange.getRequestMethod(), Uris.decode(exchange.getRequestURI().getRawPath(), false),
                 Uris.query(exchange.getRequestURI().getRawQuery()), Collections.unmodifiableSortedMap(headers),
                 exchange.getRequestBody());
+    }
+
+    /**
+     * Returns this request with the {@code x-amz-} parameters of its query as headers. A signer may move any such header into the query, so that
+     * the URL works without it.
+     *
+     * @throws S3Exception INVALID_ARGUMENT if a header and a parameter contradict each other
+     */
+    Request withHeadersFromQuery() {
+        SortedMap<String, String> rest = new TreeMap<>();
+        SortedMap<String, String> all = new TreeMap<>(headers);
+        query.forEach((parameter, text) -> {
+            String name = parameter.toLowerCase(Locale.ROOT);
+            if (!name.startsWith("x-amz-") || SIGNATURE.matcher(name).matches()) {
+                rest.put(parameter, text);
+            } else if (!isPlaceholder(name, text)) {
+                String other = all.put(name, HeaderText.utf8(text));
+                if (other != null && !HeaderText.decode(other).equals(text)) {
+                    throw S3Error.INVALID_ARGUMENT.because("the request has two different values for " + name);
+                }
+            }
+        });
+        return new Request(method, path, rest, Collections.unmodifiableSortedMap(all), body);
+    }
+
+    /** Returns whether a parameter says nothing about the body. The SDK for JavaScript presigns with the checksum of an empty body by default. */
+    private static boolean isPlaceholder(String name, String value) {
+        ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofHeader(name);
+        return algorithm == null
+                ? name.equals("x-amz-content-sha256") && value.equals(SignatureV4.UNSIGNED)
+                : value.equals(Base64.getEncoder().encodeToString(algorithm.newDigest().digest()));
     }
 
     /** Empty for the list of buckets. */

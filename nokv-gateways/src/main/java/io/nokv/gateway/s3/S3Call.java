@@ -22,7 +22,7 @@ enum S3Call {
     DELETE_OBJECTS("delete", Groups.BODY),
     /** Also HeadObject. No checksum is stored, and S3 returns none for such an object either. */
     GET_OBJECT("versionId partNumber response-cache-control response-content-disposition response-content-encoding "
-            + "response-content-language response-content-type response-expires x-amz-checksum-mode",
+            + "response-content-language response-content-type response-expires",
             Groups.CONDITIONS + "if-modified-since if-range range x-amz-checksum-mode"),
     GET_OBJECT_TAGGING("tagging versionId", ""), PUT_OBJECT("", Groups.BODY + Groups.NEW_OBJECT + Groups.CONDITIONS),
     COPY_OBJECT("", Groups.SOURCE + Groups.NEW_OBJECT + Groups.CONDITIONS
@@ -48,10 +48,10 @@ enum S3Call {
     /** The parameters of presigned URLs, and the name of the call that SDKs add. */
     private static final Set<String> GENERAL_PARAMETERS = Set.of("x-id", "X-Amz-Algorithm", "X-Amz-Credential",
             "X-Amz-Date", "X-Amz-Expires", "X-Amz-SignedHeaders", "X-Amz-Signature", "X-Amz-Security-Token",
-            "X-Amz-Content-Sha256", "AWSAccessKeyId", "Expires", "Signature");
-    /** {@code x-amz-te} only offers an encoding of the response. */
+            "AWSAccessKeyId", "Expires", "Signature");
+    /** {@code x-amz-te} only offers an encoding of the response, and {@code x-amz-request-payer} accepts charges that the gateway does not make. */
     private static final Set<String> GENERAL_HEADERS = Set.of("x-amz-date", "x-amz-content-sha256",
-            "x-amz-security-token", "x-amz-user-agent", "x-amz-api-version", "x-amz-te",
+            "x-amz-security-token", "x-amz-user-agent", "x-amz-api-version", "x-amz-te", "x-amz-request-payer",
             "x-amz-sdk-checksum-algorithm");
     private static final List<String> ALGORITHMS = List.of(ChecksumAlgorithm.values()).stream().map(Enum::name)
             .toList();

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.content.MissingBytesException;
 import io.nokv.content.MountContents;
+import io.nokv.content.s3.S3RequestException;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -100,10 +101,11 @@ public final class S3Server implements AutoCloseable {
                 return;
             }
             try {
-                answer(objectsOf(chain), S3Call.of(request), answer, request, PayloadBody.of(request, chain));
+                Request whole = request.withHeadersFromQuery();
+                answer(objectsOf(chain), S3Call.of(whole), answer, whole, PayloadBody.of(whole, chain));
             } catch (IOException | RuntimeException e) {
                 if (exchange.getResponseCode() >= 0) {
-                    logMissingBytes(request, e);
+                    logStoreFailure(request, e);
                     throw e; // The server closes the connection, so the client notices that the body is incomplete.
                 }
                 // A client that is still sending would see a reset connection instead of the error.
@@ -167,17 +169,19 @@ public final class S3Server implements AutoCloseable {
                 case CHANGED -> "the object has changed at its location";
                 case FORBIDDEN -> "the mount does not allow the location of the object";
             } + "; the gateway's log has the details");
+            case S3RequestException e when e.isTemporary() ->
+                S3Error.SLOW_DOWN.because("the blob store is unavailable; the gateway's log has the details");
             default -> S3Error.INTERNAL_ERROR.because("the request has failed; the gateway's log has the details");
         };
-        logMissingBytes(request, failure);
+        logStoreFailure(request, failure);
         if (error.error() == S3Error.INTERNAL_ERROR) {
             LOG.log(Level.WARNING, request.method() + " " + Uris.encode(request.path(), true) + " failed", failure);
         }
         return error;
     }
 
-    private static void logMissingBytes(Request request, Exception failure) {
-        if (failure instanceof MissingBytesException) {
+    private static void logStoreFailure(Request request, Exception failure) {
+        if (failure instanceof MissingBytesException || (failure instanceof S3RequestException e && e.isTemporary())) {
             LOG.log(Level.WARNING, Uris.encode(request.path(), true) + ": " + failure.getMessage());
         }
     }

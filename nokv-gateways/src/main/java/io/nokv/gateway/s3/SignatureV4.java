@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -25,6 +26,12 @@ final class SignatureV4 {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
     private static final Duration MOST_SKEW = Duration.ofMinutes(15);
     private static final Duration LONGEST = Duration.ofDays(7);
+    /**
+     * The texts that a signer may have seen in the bytes of a header: Latin-1; UTF-8 with Unicode's spaces collapsed, as Python does; and UTF-8. For
+     * ASCII they are the same.
+     */
+    private static final List<UnaryOperator<String>> HEADER_READINGS = List.of(UnaryOperator.identity(),
+            value -> HeaderText.decode(value).replaceAll("(?U)\\s+", " ").strip(), HeaderText::decode);
 
     /** What signs the parts of a body: each signature has that of the part before in it. Not thread-safe. */
     static final class Chain {
@@ -79,10 +86,14 @@ final class SignatureV4 {
             Map<String, String> query = new TreeMap<>(request.query());
             String signature = query.remove("X-Amz-Signature");
             return check(request, query, query.get("X-Amz-Credential"), query.get("X-Amz-SignedHeaders"), signature,
-                    query.get("X-Amz-Date"), expiry(query.get("X-Amz-Expires")), UNSIGNED);
+                    query.get("X-Amz-Date"), expiry(query.get("X-Amz-Expires")),
+                    query.getOrDefault("X-Amz-Content-Sha256", UNSIGNED));
         }
         if (header == null || !header.startsWith(ALGORITHM + " ")) {
-            throw S3Error.ACCESS_DENIED.because("requests are signed with " + ALGORITHM);
+            throw S3Error.ACCESS_DENIED.because("requests are signed with " + ALGORITHM
+                    + (request.has("AWSAccessKeyId")
+                            ? "; presign the URL with Signature Version 4, which boto3 calls s3v4"
+                            : ""));
         }
         Map<String, String> fields = new TreeMap<>();
         for (String field : header.substring(ALGORITHM.length()).split(",")) {
@@ -123,22 +134,31 @@ final class SignatureV4 {
         }
         checkTime(time, expiry);
         requireSigned(request, List.of(signedHeaders.split(";")));
-        StringBuilder canonical = new StringBuilder(request.method()).append('\n')
-                .append(Uris.encode(request.path(), true)).append('\n').append(Uris.canonicalQuery(query)).append('\n');
-        for (String name : signedHeaders.split(";")) {
-            canonical.append(name).append(':').append(request.headers().getOrDefault(name, "")).append('\n');
-        }
-        canonical.append('\n').append(signedHeaders).append('\n').append(payload);
         String where = time + "\n" + String.join("/", scope[1], scope[2], scope[3], scope[4]) + "\n";
         byte[] key = hmac(hmac(hmac(hmac(("AWS4" + secret).getBytes(StandardCharsets.UTF_8), scope[1]), scope[2]),
                 scope[3]), scope[4]);
-        String expected = hex(hmac(key, ALGORITHM + "\n" + where
-                + hex(sha256(canonical.toString().getBytes(StandardCharsets.UTF_8)))));
-        if (!isSame(expected, signature)) {
-            throw S3Error.SIGNATURE_DOES_NOT_MATCH.because("the signature is wrong; signed would be: "
-                    + canonical.toString().replace("\n", "\\n"));
+        String canonical = "";
+        for (UnaryOperator<String> reading : HEADER_READINGS) {
+            canonical = canonicalRequest(request, query, signedHeaders, payload, reading);
+            if (isSame(
+                    hex(hmac(key, ALGORITHM + "\n" + where + hex(sha256(canonical.getBytes(StandardCharsets.UTF_8))))),
+                    signature)) {
+                return new Chain(scope[0], key, where, signature);
+            }
         }
-        return new Chain(scope[0], key, where, signature);
+        throw S3Error.SIGNATURE_DOES_NOT_MATCH
+                .because("the signature is wrong; signed would be: " + canonical.replace("\n", "\\n"));
+    }
+
+    private static String canonicalRequest(Request request, Map<String, String> query, String signedHeaders,
+            String payload, UnaryOperator<String> reading) {
+        StringBuilder canonical = new StringBuilder(request.method()).append('\n')
+                .append(Uris.encode(request.path(), true)).append('\n').append(Uris.canonicalQuery(query)).append('\n');
+        for (String name : signedHeaders.split(";")) {
+            canonical.append(name).append(':').append(reading.apply(request.headers().getOrDefault(name, "")))
+                    .append('\n');
+        }
+        return canonical.append('\n').append(signedHeaders).append('\n').append(payload).toString();
     }
 
     /** Rejects unsigned headers that change the meaning of a request. With one, a presigned PUT could copy any object that its signer may read. */

@@ -42,7 +42,6 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
             .ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
     private static final Pattern ETAG = Pattern.compile("[0-9a-f]{32}(-\\d{1,5})?");
     private static final Pattern HEADER_NAME = Pattern.compile("[-\\w!#$%&'*+.^`|~]+");
-    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e\\x80-\\xff]*");
 
     /** @param content null unless the entry is a regular file */
     static StoredObject of(Attributes attributes, List<Xattr> xattrs, Content content, long version) {
@@ -91,12 +90,12 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
         return described;
     }
 
-    /** Returns the extended attributes for the headers of an upload. */
+    /** Returns the extended attributes for the headers of an upload. Metadata becomes text for SQL, and other headers keep their bytes. */
     static SortedMap<String, String> described(SortedMap<String, String> headers) {
         SortedMap<String, String> xattrs = new TreeMap<>();
         headers.forEach((name, value) -> {
             if (name.startsWith(META)) {
-                xattrs.put(USER + name.substring(META.length()), value);
+                xattrs.put(USER + name.substring(META.length()), HeaderText.decode(value));
             } else if (KEPT.contains(name)) {
                 String kept = name.equals("content-encoding") ? withoutChunked(value) : value;
                 if (!kept.isEmpty()) {
@@ -134,11 +133,11 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
         SortedMap<String, String> headers = new TreeMap<>();
         headers.put("content-type", "binary/octet-stream");
         described.forEach((name, value) -> {
-            if (!HEADER_NAME.matcher(name).matches() || !HEADER_VALUE.matcher(value).matches()) {
+            if (!HEADER_NAME.matcher(name).matches() || !HeaderText.isValid(value)) {
                 headers.merge("x-amz-missing-meta", "1", (count, _) -> Integer.toString(Integer.parseInt(count) + 1));
             } else {
                 headers.put(name.startsWith(USER) ? META + name.substring(USER.length()) : name.substring(S3.length()),
-                        value);
+                        HeaderText.encode(value));
             }
         });
         headers.put("etag", etag());

@@ -2,11 +2,10 @@ package io.nokv.gateway.s3;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Percent-encoding as signatures of S3 have it: everything but letters, digits and {@code -._~}. */
 final class Uris {
@@ -67,11 +66,11 @@ final class Uris {
         return parameters;
     }
 
-    /** As it is signed. */
+    /** Returns the query as it is signed. The order is that of the encoded names, so {@code a=2} precedes {@code a-b=1}. */
     static String canonicalQuery(Map<String, String> parameters) {
-        List<String> pairs = new ArrayList<>();
-        parameters.forEach((name, value) -> pairs.add(encode(name, false) + "=" + encode(value, false)));
-        pairs.sort(null);
-        return String.join("&", pairs);
+        SortedMap<String, String> encoded = new TreeMap<>();
+        parameters.forEach((name, value) -> encoded.put(encode(name, false), encode(value, false)));
+        return encoded.entrySet().stream().map(pair -> pair.getKey() + "=" + pair.getValue())
+                .collect(Collectors.joining("&"));
     }
 }

@@ -256,7 +256,7 @@ public final class BackupSchedule implements AutoCloseable {
 
     /** Connects for one backup, so that each reads the credentials again. */
     private S3Connection connect() {
-        return new S3Connection(config.s3(), S3Connection.DEFAULT_RETRY_MILLIS,
+        return new S3Connection(config.s3(),
                 notice -> LOG.log(Level.DEBUG, notice));
     }
 

@@ -90,7 +90,8 @@ public record ConfiguredDestination(BackupSection config) implements SharedDesti
 
     private S3Connection connect() {
         try {
-            return new S3Connection(config.s3(), RETRY_MILLIS, notice -> LOG.log(System.Logger.Level.DEBUG, notice));
+            return new S3Connection(config.s3().withRetryMillis(RETRY_MILLIS),
+                    notice -> LOG.log(System.Logger.Level.DEBUG, notice));
         } catch (InputException e) {
             throw new NokvException(FailureCode.IO_ERROR, String.valueOf(e.getMessage()), e);
         }

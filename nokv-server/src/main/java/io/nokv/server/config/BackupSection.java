@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupSection(String destination, Long intervalMillis, Integer keep, Long holdMillis, Long rateBytes,
         String endpoint, String region, String credentialsFile, String profile, Integer hourly, Integer daily,
-        Integer monthly, Long verifyIntervalMillis) {
+        Integer monthly, Long verifyIntervalMillis, String caBundle, Boolean requesterPays) {
     private static final long DAY_MILLIS = 86_400_000;
     /** Half the default retention, so that the histories of successive backups overlap. */
     static final Bounds INTERVAL_MILLIS = new Bounds("backup.intervalMillis", 1_800_000, 1_000,
@@ -39,14 +39,15 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
             @Nullable Long holdMillis, @Nullable Long rateBytes, @Nullable String endpoint, @Nullable String region,
             @Nullable String credentialsFile, @Nullable String profile) {
         this(destination, intervalMillis, keep, holdMillis, rateBytes, endpoint, region, credentialsFile, profile, null,
-                null, null, null);
+                null, null, null, null, null);
     }
 
     public BackupSection(@Nullable String destination, @Nullable Long intervalMillis, @Nullable Integer keep,
             @Nullable Long holdMillis, @Nullable Long rateBytes, @Nullable String endpoint, @Nullable String region,
             @Nullable String credentialsFile, @Nullable String profile, @Nullable Integer hourly,
             @Nullable Integer daily,
-            @Nullable Integer monthly, @Nullable Long verifyIntervalMillis) {
+            @Nullable Integer monthly, @Nullable Long verifyIntervalMillis, @Nullable String caBundle,
+            @Nullable Boolean requesterPays) {
         this.destination = destination == null ? "" : checkedDestination(destination);
         this.intervalMillis = INTERVAL_MILLIS.of(intervalMillis);
         this.keep = KEEP.of(keep);
@@ -58,6 +59,8 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
                 ? ""
                 : LocalPath.field("backup.credentialsFile", credentialsFile);
         this.profile = profile == null ? "" : profile;
+        this.caBundle = caBundle == null ? "" : LocalPath.field("backup.caBundle", caBundle);
+        this.requesterPays = Boolean.TRUE.equals(requesterPays);
         this.hourly = HOURLY.of(hourly);
         this.daily = DAILY.of(daily);
         this.monthly = MONTHLY.of(monthly);
@@ -113,6 +116,7 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
     public S3Settings s3() {
         return new S3Settings(endpoint.isEmpty() ? null : S3Settings.parseEndpoint(endpoint),
                 region.isEmpty() ? null : region, credentialsFile.isEmpty() ? null : Path.of(credentialsFile),
-                profile.isEmpty() ? null : profile, false);
+                profile.isEmpty() ? null : profile, false).withCaBundle(caBundle.isEmpty() ? null : Path.of(caBundle))
+                .withRequesterPays(requesterPays);
     }
 }

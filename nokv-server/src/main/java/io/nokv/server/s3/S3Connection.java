@@ -14,7 +14,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** A client of an S3 service, which retries after temporary failures. Not thread-safe. */
 public final class S3Connection implements AutoCloseable {
-    public static final long DEFAULT_RETRY_MILLIS = 120_000;
     private static final Duration LEASE = Duration.ofSeconds(60);
 
     private final S3Clients clients;
@@ -22,18 +21,15 @@ public final class S3Connection implements AutoCloseable {
     private final S3Client client;
     private final S3Listing listing;
 
-    /**
-     * @param retryMillis how long a request is retried after its first failure
-     * @param notices receives a message for each retry
-     */
-    public S3Connection(S3Settings settings, long retryMillis, Consumer<String> notices) {
+    /** @param notices receives a message for each retry */
+    public S3Connection(S3Settings settings, Consumer<String> notices) {
         try {
-            clients = S3Clients.open(settings);
+            clients = S3Clients.open(settings, notices);
         } catch (S3SettingsException e) {
             throw new InputException(String.valueOf(e.getMessage()), e);
         }
         client = clients.client();
-        retries = new S3Retries(retryMillis, notices);
+        retries = new S3Retries(clients.retries());
         listing = new S3Listing(client, retries, notices);
     }
 

@@ -101,8 +101,7 @@ final class S3Lease implements AutoCloseable {
     /** Writes the object, and returns the time at which the request was sent. */
     private long write() {
         long sentNanos = clock.bootNanos();
-        // The digest of no bytes, which a bucket with object locks requires.
-        client.putObject(put -> put.bucket(own.bucket()).key(own.key()).contentMD5("1B2M2Y8AsgTpgAmY7PhCfg=="),
+        client.putObject(put -> put.bucket(own.bucket()).key(own.key()),
                 RequestBody.empty());
         return sentNanos;
     }

@@ -5,16 +5,20 @@ import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * A new object, which appears only when it is committed. A large one is sent in parts, and only one part is in memory. The methods throw the
@@ -80,9 +84,8 @@ public final class S3Upload extends OutputStream {
                     .createMultipartUpload(create -> create.bucket(object.bucket()).key(object.key())).uploadId());
         }
         int number = parts.size() + 1;
-        String md5 = md5();
         String etag = retries.run("write", object, () -> client.uploadPart(part -> part.bucket(object.bucket())
-                .key(object.key()).uploadId(uploadId).partNumber(number).contentMD5(md5), body()).eTag());
+                .key(object.key()).uploadId(uploadId).partNumber(number), body()).eTag());
         parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
         buffered = 0;
     }
@@ -92,34 +95,50 @@ public final class S3Upload extends OutputStream {
                 "application/octet-stream");
     }
 
-    /** Returns the digest with which the service verifies the request. Every S3 service supports MD5. */
-    private String md5() {
+    /** Returns the ETag that the parts give their object: the MD5 of their own ETags, and their number. */
+    private String etagOfParts() {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
-            digest.update(buffer, 0, buffered);
-            return Base64.getEncoder().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("MD5 is not available in this Java runtime; check its security providers",
-                    e);
+            parts.forEach(part -> digest.update(HexFormat.of().parseHex(part.eTag().replace("\"", ""))));
+            return "\"" + HexFormat.of().formatHex(digest.digest()) + "-" + parts.size() + "\"";
+        } catch (NoSuchAlgorithmException | IllegalArgumentException _) {
+            return "";
+        }
+    }
+
+    /** Completes the upload. After a lost response, some services no longer know it, and only the object shows that it was completed. */
+    private Object complete() {
+        beforeRequest.run();
+        try {
+            return client.completeMultipartUpload(complete -> complete.bucket(object.bucket()).key(object.key())
+                    .uploadId(uploadId).multipartUpload(upload -> upload.parts(parts)));
+        } catch (S3Exception e) {
+            if (e.statusCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
+            }
+            try {
+                HeadObjectResponse found = client.headObject(head -> head.bucket(object.bucket()).key(object.key()));
+                if (etagOfParts().equals(found.eTag())) {
+                    return found;
+                }
+            } catch (NoSuchKeyException missing) {
+                e.addSuppressed(missing);
+            }
+            throw e;
         }
     }
 
     /** Publishes the object atomically, in place of any other with its key. */
     public void commit() {
         if (uploadId == null) {
-            String md5 = md5();
             retries.run("write", object, () -> {
                 beforeRequest.run();
-                return client.putObject(put -> put.bucket(object.bucket()).key(object.key()).contentMD5(md5), body());
+                return client.putObject(put -> put.bucket(object.bucket()).key(object.key()), body());
             });
             return;
         }
         sendPart();
-        retries.run("write", object, () -> {
-            beforeRequest.run();
-            return client.completeMultipartUpload(complete -> complete.bucket(object.bucket()).key(object.key())
-                    .uploadId(uploadId).multipartUpload(upload -> upload.parts(parts)));
-        });
+        retries.run("write", object, this::complete);
         uploadId = null;
     }
 

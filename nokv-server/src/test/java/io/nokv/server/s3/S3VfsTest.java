@@ -41,7 +41,7 @@ final class S3VfsTest {
     static void start(@TempDir Path directory) {
         minio = Minio.start(directory);
         s3 = S3Clients.open(S3Settings.DEFAULT.withEndpoint(minio.endpoint()).withRegion(Minio.REGION)
-                .withKeys(Minio.ACCESS_KEY, Minio.SECRET_KEY));
+                .withKeys(Minio.ACCESS_KEY, Minio.SECRET_KEY).withRetryMillis(0));
         s3.client().createBucket(create -> create.bucket("acme"));
     }
 
@@ -54,7 +54,8 @@ final class S3VfsTest {
     }
 
     private static Vfs folder(String prefix) {
-        return new S3Vfs(s3.client(), new S3Retries(0, _ -> {}), new S3Address("acme", prefix), Duration.ofSeconds(9));
+        return new S3Vfs(s3.client(), new S3Retries(s3.retries()), new S3Address("acme", prefix),
+                Duration.ofSeconds(9));
     }
 
     @Test

@@ -26,9 +26,20 @@ public class S3Options {
     @Option(names = "--no-sign-request", description = "Reads a public bucket without credentials.")
     private boolean anonymous;
 
+    @Option(names = "--ca-bundle", paramLabel = "FILE", description = "A PEM file with private certificate authorities of the S3 service. Default: the "
+            + "environment variable AWS_CA_BUNDLE, or else ca_bundle of the profile.")
+    private @Nullable Path caBundle;
+
+    @Option(names = "--requester-pays", description = "Accepts the charges of a bucket with Requester Pays.")
+    private boolean requesterPays;
+
+    @Option(names = "--retry-for", paramLabel = "TIME", converter = Millis.class, description = "How long an S3 request is retried after a temporary failure. Default: 2min.")
+    private @Nullable Long retryMillis;
+
     /** Returns whether the command line has one of the options. */
     public boolean given() {
-        return endpoint != null || region != null || credentialsFile != null || profile != null || anonymous;
+        return endpoint != null || region != null || credentialsFile != null || profile != null || anonymous
+                || caBundle != null || requesterPays || retryMillis != null;
     }
 
     /** Returns the settings that the command line gives. They do not include the endpoint of the environment. */
@@ -38,7 +49,8 @@ public class S3Options {
         }
         try {
             return new S3Settings(endpoint == null ? null : S3Settings.parseEndpoint(endpoint), region, credentialsFile,
-                    profile, anonymous);
+                    profile, anonymous, null, caBundle, requesterPays,
+                    retryMillis == null ? S3Settings.DEFAULT_RETRY_MILLIS : retryMillis);
         } catch (S3SettingsException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));
         }

@@ -4,24 +4,14 @@ import io.nokv.content.s3.S3SettingsException;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.cli.support.Millis;
 import io.nokv.server.cli.support.S3Options;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.s3.S3Connection;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /** The options for {@code s3://} addresses, and the connection that they describe. */
 final class S3Arguments extends S3Options implements AutoCloseable {
-    @Option(names = "--retry-for", paramLabel = "TIME", converter = Millis.class, description = "How long an S3 request is retried after a temporary failure. Default: 2min.")
-    private @Nullable Long retryMillis;
-
     private @Nullable S3Connection connection;
-
-    @Override
-    public boolean given() {
-        return super.given() || retryMillis != null;
-    }
 
     /** Fails if an S3 option is given although {@code address} is not in a bucket. */
     void requireBucketIfGiven(String address) {
@@ -35,7 +25,6 @@ final class S3Arguments extends S3Options implements AutoCloseable {
         if (connection == null) {
             try {
                 connection = new S3Connection(settings().withDefaultEndpoint(),
-                        retryMillis == null ? S3Connection.DEFAULT_RETRY_MILLIS : retryMillis,
                         notice -> StatusLine.print(terminal, notice));
             } catch (S3SettingsException e) {
                 throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));

@@ -48,7 +48,7 @@ final class BucketBackupTest {
     @BeforeAll
     static void start(@TempDir Path files) throws IOException {
         bucket = new TestBucket(files);
-        s3 = new S3Connection(bucket.settings(), 10_000, _ -> {});
+        s3 = new S3Connection(bucket.settings().withRetryMillis(10_000), _ -> {});
     }
 
     @AfterAll
