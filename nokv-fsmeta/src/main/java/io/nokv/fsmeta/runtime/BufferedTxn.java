@@ -31,6 +31,7 @@ class BufferedTxn implements Txn {
     private final Map<Long, Timestamp> required = new TreeMap<>();
     /** Null until the transaction first moves to a later version. */
     private DeferredChecks deferred;
+    private final RecentRows recent = new RecentRows();
     private boolean ended;
 
     BufferedTxn(View view) {
@@ -153,7 +154,7 @@ class BufferedTxn implements Txn {
         requireOpen();
         WriteBuffer.Change own = visible.get(key);
         if (own == null) {
-            return view.get(key);
+            return recent.value(view, key);
         }
         return own.over(beneath(own, key));
     }
@@ -162,7 +163,7 @@ class BufferedTxn implements Txn {
         if (own.replaces()) {
             return null;
         }
-        return own.beneath() == null ? view.get(key) : own.beneath().value(view, key);
+        return own.beneath() == null ? recent.value(view, key) : own.beneath().value(recent, view, key);
     }
 
     @Override
@@ -191,7 +192,7 @@ class BufferedTxn implements Txn {
     public Versioned getVersioned(byte[] key) {
         requireOpen();
         WriteBuffer.Change own = visible.get(key);
-        return own == null || !own.shows() ? view.getVersioned(key) : over(own, beneath(own, key));
+        return own == null || !own.shows() ? recent.read(view, key) : over(own, beneath(own, key));
     }
 
     @Override

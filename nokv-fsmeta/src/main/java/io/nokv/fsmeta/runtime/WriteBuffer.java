@@ -91,9 +91,9 @@ final class WriteBuffer implements BufferedWrites {
         private View readFrom;
         private byte[] value;
 
-        byte[] value(View stored, byte[] key) {
+        byte[] value(RecentRows recent, View stored, byte[] key) {
             if (readFrom != stored) {
-                value = stored.get(key);
+                value = recent.value(stored, key);
                 readFrom = stored;
             }
             return value;

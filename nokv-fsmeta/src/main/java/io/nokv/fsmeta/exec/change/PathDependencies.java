@@ -4,6 +4,7 @@ import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.exec.read.AncestorCache;
+import io.nokv.fsmeta.exec.read.FileParents;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
@@ -86,13 +87,15 @@ public final class PathDependencies {
         if (remote != null) {
             remote.prefetch(unknown.stream().map(inode -> Keys.inode(reads.mount, inode)).toList());
         }
+        List<Long> files = new ArrayList<>();
         for (long inode : unknown) {
             if (!Inodes.mayBeDirectory(inode)) {
-                reads.parentsOf(inode).forEach(parent -> walk(reads, cache, parent));
+                files.add(inode);
             } else if (cache.exists(reads, inode)) {
                 walk(reads, cache, inode);
             }
         }
+        FileParents.of(reads, files).forEach(parent -> walk(reads, cache, parent));
     }
 
     /** Adds a symlink or directory that a path leads through, and all directories above it. */

@@ -431,10 +431,11 @@ public class NamespaceReads {
     /** The directories in which the inode has a name. */
     public List<Long> parentsOf(long inode) {
         FoundInode found = Inodes.isRoot(inode) ? null : inode(inode);
-        if (found == null) {
-            return List.of();
-        }
-        return found.record instanceof InodeRecord.Located at
+        return found == null ? List.of() : parentsOf(inode, found.record);
+    }
+
+    List<Long> parentsOf(long inode, InodeRecord record) {
+        return record instanceof InodeRecord.Located at
                 ? at.parent() == Inodes.ORPHANS ? List.of() : List.of(at.parent())
                 : linkNames(inode, Integer.MAX_VALUE).stream().map(RowKey.LinkName::parent).distinct().toList();
     }
