@@ -292,6 +292,26 @@ public final class LocalKv implements TransactionalStore {
         }
     }
 
+    @Override
+    public CommitAnswer commitDeferred(WriteSet writes, Consumer<Runnable> durability) {
+        requireOpen();
+        progress.begin();
+        try {
+            return committer.commitDeferred(writes, wait -> durability.accept(() -> awaitDeferred(wait)));
+        } finally {
+            progress.end();
+        }
+    }
+
+    private void awaitDeferred(Runnable wait) {
+        progress.begin();
+        try {
+            wait.run();
+        } finally {
+            progress.end();
+        }
+    }
+
     /** Returns why commits have stalled, or null. It compares successive calls, so call it at least every two seconds. Does not wait. */
     public String commitProblem() {
         return progress.check();

@@ -53,6 +53,14 @@ public interface TransactionalStore extends AutoCloseable {
      */
     CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered);
 
+    /**
+     * Works like {@link #commit}, but may return {@link CommitAnswer.Committed} before the commit is durable. It then first passes a wait to
+     * {@code durability}. The caller must run that wait before it reports the result; it fails with UNKNOWN_OUTCOME.
+     */
+    default CommitAnswer commitDeferred(WriteSet writes, Consumer<Runnable> durability) {
+        return commit(writes, null);
+    }
+
     /** Returns the size limit of one atomic write to the store. */
     default long maxBatchBytes() {
         return 256 << 20;

@@ -66,6 +66,7 @@ public final class Promise<T> {
     public T await() {
         Object seen = state;
         if (!(seen instanceof Done)) {
+            CallBatch.leave();
             Waiter waiter = scheduler.currentWaiter();
             if (addListener(next -> new Parked(waiter, next))) {
                 while (!(state instanceof Done)) {

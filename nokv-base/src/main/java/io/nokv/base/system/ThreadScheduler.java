@@ -1,5 +1,6 @@
 package io.nokv.base.system;
 
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.port.Waiter;
@@ -106,6 +107,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     @Override
     public void yieldToOthers() {
+        CallBatch.leave();
         Thread.yield();
     }
 

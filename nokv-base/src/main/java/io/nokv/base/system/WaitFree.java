@@ -1,5 +1,6 @@
 package io.nokv.base.system;
 
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.thread.EventLoopThread;
 
 /**
@@ -27,8 +28,17 @@ public interface WaitFree extends EventLoopThread {
         return Thread.currentThread() instanceof WaitFree;
     }
 
-    /** The real scheduler and the real file system ask this before every wait and every read from a device; throws {@link WouldWait} on a {@link WaitFree} thread. */
+    /**
+     * Announces a wait, or a read from a device. It throws {@link WouldWait} on a {@link WaitFree} thread, and makes a call
+     * {@linkplain CallBatch#leave leave} its batch.
+     */
     static void refuse() {
+        requireWaitingThread();
+        CallBatch.leave();
+    }
+
+    /** Throws {@link WouldWait} on a {@link WaitFree} thread. For work that cannot be restarted once it has begun, but may not need to wait. */
+    static void requireWaitingThread() {
         if (isHere()) {
             throw WouldWait.INSTANCE;
         }

@@ -57,6 +57,13 @@ record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMe
         return started;
     }
 
+    /** Starts a task that continues calls which have begun. It is not paced, and runs even while the server closes. */
+    void resume(Runnable task) {
+        if (!threads.schedule(task)) {
+            Thread.ofVirtual().name("nokv-rpc").start(task);
+        }
+    }
+
     private boolean startLong(Runnable task) {
         try {
             longThreads.execute(task);

@@ -154,26 +154,35 @@ final class Calls {
             long start = recorder.start();
             PipelineReply reply;
             try {
-                WireResponseLimit limit = call.getMaxResponseBytes() == 0
-                        ? ofStream
-                        : WireResponseLimit.ofBytes(Integer.toUnsignedLong(call.getMaxResponseBytes()));
-                R response = handle(rpc.request(call), WireContext.of(call), limit);
-                // An oversized message would break the stream, and with it the responses to committed changes.
-                if (rpc.kind() == Rpc.Kind.READ && ((MessageLite) response).getSerializedSize() > limit.maxBytes()) {
-                    throw limit.exceeded(((MessageLite) response).getSerializedSize(), "read the list with SQL");
-                }
-                reply = rpc.reply(call.getId(), response);
+                reply = respond(call, ofStream);
             } catch (WaitFree.WouldWait e) {
                 recorder.handedOver();
                 throw e;
             } catch (Throwable t) {
-                Failure failure = failures.of(rpc.name(), t);
-                failed(start, rpc.request(call), failure.reason());
-                return PipelineReply.newBuilder().setId(call.getId())
-                        .setError(failure.error()).build();
+                return failed(start, call, t);
             }
             succeeded(start, rpc.request(call));
             return reply;
+        }
+
+        /** Runs a call of a pipeline, without counting it. */
+        PipelineReply respond(PipelineCall call, WireResponseLimit ofStream) {
+            WireResponseLimit limit = call.getMaxResponseBytes() == 0
+                    ? ofStream
+                    : WireResponseLimit.ofBytes(Integer.toUnsignedLong(call.getMaxResponseBytes()));
+            R response = handle(rpc.request(call), WireContext.of(call), limit);
+            // An oversized message would break the stream, and with it the responses to committed changes.
+            if (rpc.kind() == Rpc.Kind.READ && ((MessageLite) response).getSerializedSize() > limit.maxBytes()) {
+                throw limit.exceeded(((MessageLite) response).getSerializedSize(), "read the list with SQL");
+            }
+            return rpc.reply(call.getId(), response);
+        }
+
+        /** Counts a failed call of a pipeline, and returns its reply. */
+        PipelineReply failed(long startNanos, PipelineCall call, Throwable cause) {
+            Failure failure = failures.of(rpc.name(), cause);
+            failed(startNanos, rpc.request(call), failure.reason());
+            return PipelineReply.newBuilder().setId(call.getId()).setError(failure.error()).build();
         }
     }
 

@@ -36,13 +36,23 @@ import io.nokv.proto.fsmeta.v1.UnlinkRequest;
 import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The handlers of the calls that servers also forward to each other: changes under a request id, session renewals and lock requests. */
 final class ChangeCalls {
+    private static final Set<Rpc<?, ?>> TRANSACTIONS = Set.of(Rpc.CREATE, Rpc.SYMLINK, Rpc.SET_ATTR, Rpc.SET_XATTR,
+            Rpc.REMOVE_XATTR, Rpc.LINK, Rpc.OPEN, Rpc.CLOSE, Rpc.UNLINK, Rpc.REMOVE_DIR, Rpc.REMOVE_SUBTREE, Rpc.RENAME,
+            Rpc.RENAME_SUBTREE, Rpc.TRANSACT, Rpc.APPLY, Rpc.WRITE_CONTENT);
+
     private final ForwardedOperations namespace;
 
     ChangeCalls(ForwardedOperations namespace) {
         this.namespace = namespace;
+    }
+
+    /** Returns whether the handler only commits one transaction and encodes its result, so that a batch may defer its durability. */
+    static boolean isOneTransaction(Rpc<?, ?> rpc) {
+        return TRANSACTIONS.contains(rpc);
     }
 
     void bindTo(Binder binder) {

@@ -72,7 +72,8 @@ final class PacedExecutor {
         return true;
     }
 
-    private boolean schedule(Runnable task) {
+    /** Starts a task without pacing. Returns false if the executor was shut down. */
+    boolean schedule(Runnable task) {
         scheduled.incrementAndGet();
         try {
             threads.execute(() -> {

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.Failures.Failure;
@@ -26,15 +27,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>In: messages are asked for one at a time, and not while too many calls are unanswered, so a client that sends without
  * reading is stopped by the flow control of HTTP/2. When the memory for what such clients have sent ahead is used up,
  * the stream is read on, and cut when it has {@value #TOO_MANY} times as many unanswered calls. The event loop answers the point
- * reads that need no wait. The rest of a message is cut into tasks: point reads that were not tried together (up to {@value #READS_PER_TASK}),
- * because starting a thread costs more than a read; every other call alone, because it may wait for a disk, a lock or another node.
+ * reads that need no wait. The other point reads and the small changes of a message run in {@linkplain MessageBatches batches}. Every
+ * other call gets a task of its own.
  *
  * <p>Out: replies go to a queue; the thread that raises {@link #turns} from 0 sends for all until nothing is left, up to
  * {@value #REPLIES_PER_MESSAGE} replies a message. It stops while the transport is full; a call counts as unanswered until
  * its reply left the queue.
  */
 final class PipelineStream extends ServerCall.Listener<PipelineRequest> implements StreamRegistry.Stream {
-    static final int READS_PER_TASK = 64;
 
     /** Reads of one message that the event loop answers itself, so that other connections get their turn. */
     private static final int READS_IN_PLACE = 256;
@@ -126,7 +126,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     }
 
     private void start(List<PipelineCall> calls) {
-        List<PipelineCall> reads = null;
+        MessageBatches batches = null;
         int here = 0;
         for (PipelineCall one : calls) {
             Calls.Bound<?, ?> bound = server.calls().of(one.getCallCase());
@@ -136,29 +136,19 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
                 reply(error(one, Reason.OVERLOADED,
                         "the server has reached its limit of " + server.maxRequestsInFlight()
                                 + " concurrent requests"));
-            } else if (bound.rpc().kind() == Rpc.Kind.POINT_READ) {
-                if (here < READS_IN_PLACE && bound.inPlace(one)) {
-                    if (answerHere(bound, one)) {
-                        here++;
-                    } else {
-                        startAlone(bound, one);
-                    }
-                    continue;
+            } else if (here < READS_IN_PLACE && bound.inPlace(one) && answerHere(bound, one)) {
+                here++;
+            } else if (calls.size() > 1 && MessageBatches.accepts(bound, one)) {
+                if (batches == null) {
+                    batches = new MessageBatches(this::startBatch);
                 }
-                if (reads == null) {
-                    reads = new ArrayList<>(Math.min(calls.size(), READS_PER_TASK));
-                }
-                reads.add(one);
-                if (reads.size() == READS_PER_TASK) {
-                    startReads(reads);
-                    reads = null;
-                }
+                batches.add(bound, one);
             } else {
                 startAlone(bound, one);
             }
         }
-        if (reads != null) {
-            startReads(reads);
+        if (batches != null) {
+            batches.startRest();
         }
         send();
     }
@@ -199,15 +189,53 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
         }
     }
 
-    private void startReads(List<PipelineCall> reads) {
-        boolean started = server.threads().start(() -> {
-            for (PipelineCall one : reads) {
-                answer(server.calls().of(one.getCallCase()), one);
+    private void startBatch(List<PipelineCall> batch) {
+        if (batch.size() == 1) {
+            startAlone(server.calls().of(batch.getFirst().getCallCase()), batch.getFirst());
+        } else if (!server.threads().start(() -> CallBatch.run(batch.stream().map(BatchedCall::new).toList(),
+                server.threads()::resume, this::send))) {
+            batch.forEach(this::notStarted);
+        }
+    }
+
+    /** A call whose result is held back until the batch has made it durable. */
+    private final class BatchedCall implements CallBatch.Call {
+        private final PipelineCall one;
+        private final Calls.Bound<?, ?> bound;
+        private long startNanos;
+        /** Both are null if the stream ended before the call's turn. */
+        private PipelineReply result;
+        private Throwable rejection;
+
+        BatchedCall(PipelineCall one) {
+            this.one = one;
+            this.bound = server.calls().of(one.getCallCase());
+        }
+
+        @Override
+        public void run() {
+            if (!ended.get()) {
+                startNanos = bound.recorder().start();
+                try {
+                    result = bound.respond(one, responseLimit);
+                } catch (Throwable t) {
+                    rejection = t;
+                }
             }
-            send();
-        });
-        if (!started) {
-            reads.forEach(this::notStarted);
+        }
+
+        @Override
+        public void finish(Throwable failure) {
+            try {
+                if (failure != null || rejection != null) {
+                    reply(bound.failed(startNanos, one, failure != null ? failure : rejection));
+                } else if (result != null) {
+                    bound.succeeded(startNanos, bound.rpc().request(one));
+                    reply(bound, one, result);
+                }
+            } finally {
+                server.metrics().leaveRequest();
+            }
         }
     }
 

@@ -54,6 +54,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** The worst state of the disks in which this transaction may commit. */
     private DiskSpace tolerated = DiskSpace.LOW;
     private Consumer<Timestamp> ordered;
+    private @Nullable Consumer<Runnable> durability;
     /** Null until the spilled writes are being staged. */
     private @Nullable LargeCommit large;
     /** The keys that the commit checks by their topics. */
@@ -87,6 +88,11 @@ final class KvTxn extends BufferedTxn implements Spillable {
     @Override
     public void whenOrdered(LongConsumer told) {
         ordered = version -> told.accept(version.value());
+    }
+
+    @Override
+    public void deferDurability(Consumer<Runnable> receiver) {
+        durability = receiver;
     }
 
     @Override
@@ -287,13 +293,17 @@ final class KvTxn extends BufferedTxn implements Spillable {
         }
         WriteSet writes = writes(withKeyTopics());
         kv.requireSpace(tolerated, () -> writes.keys().iterator());
-        CommitAnswer answer = kv.commit(writes, ordered);
+        CommitAnswer answer = commit(writes);
         if (answer instanceof CommitAnswer.Outdated(long topic) && keyTopics.contains(topic)) {
             // Many keys share a topic, so the announced change may have been of another key.
             topicKeys.forEach(this::check);
-            answer = kv.commit(writes(topics()), ordered);
+            answer = commit(writes(topics()));
         }
         return outcome(answer);
+    }
+
+    private CommitAnswer commit(WriteSet writes) {
+        return durability == null ? kv.commit(writes, ordered) : kv.commitDeferred(writes, durability);
     }
 
     private WriteSet writes(Topics topics) {

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.memory.MemoryPool;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,12 @@ public interface Txn extends View, AutoCloseable {
      * undo it, with all that came later. Not every commit is told of.
      */
     default void whenOrdered(LongConsumer told) {}
+
+    /**
+     * Allows {@link #commit} to return before the commit is durable. If it does, it first passes a wait to {@code durability}. The caller must run
+     * that wait before it reports the result; it fails with UNKNOWN_OUTCOME. Until then, new transactions may not see the commit.
+     */
+    default void deferDurability(Consumer<Runnable> durability) {}
 
     /** Drops everything; also after commit, without effect. */
     @Override

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.Rows;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -148,6 +149,11 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
         @Override
         public Rows scan(byte[] from, byte[] to, boolean reverse) {
             return txn.scan(from, to, reverse);
+        }
+
+        @Override
+        public void deferDurability(Consumer<Runnable> durability) {
+            txn.deferDurability(durability);
         }
 
         @Override

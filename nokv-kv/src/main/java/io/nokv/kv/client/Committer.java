@@ -1,5 +1,6 @@
 package io.nokv.kv.client;
 
+import io.nokv.base.port.CallBatch;
 import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
@@ -79,17 +80,26 @@ public final class Committer {
      * @throws io.nokv.base.error.NokvException UNKNOWN_OUTCOME when it cannot be known whether it committed
      */
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
+        return commit(writes, ordered, null);
+    }
+
+    /** Implements {@code TransactionalStore.commitDeferred}. */
+    public CommitAnswer commitDeferred(WriteSet writes, Consumer<Runnable> durability) {
+        return commit(writes, null, durability);
+    }
+
+    private CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered, Consumer<Runnable> durability) {
         safePoint.ofRows().checkHistory(writes.readTs(), writes.keys());
         while (true) {
             Placement placement = new Placement(writes, oracle.next());
-            CommitAnswer answer = attempt(placement, ordered);
+            CommitAnswer answer = attempt(placement, ordered, durability);
             if (placement.locked == null || !segments.await(placement.locked)) {
                 return answer;
             }
         }
     }
 
-    private CommitAnswer attempt(Placement placement, Consumer<Timestamp> ordered) {
+    private CommitAnswer attempt(Placement placement, Consumer<Timestamp> ordered, Consumer<Runnable> durability) {
         CommitSlot slot = null;
         WriteTicket seen;
         LatchTable.Held held = latches.acquire(Mutation.keysOf(placement.others));
@@ -104,6 +114,7 @@ public final class Committer {
         if (slot == null) {
             // Nothing was written, so a failure here leaves nothing in doubt.
             if (seen != null) {
+                CallBatch.leave();
                 seen.awaitDurable();
             }
             return placement.unwritten;
@@ -111,7 +122,13 @@ public final class Committer {
         if (ordered != null && !sequencer.orderedVersion().isBefore(slot.commitTs())) {
             ordered.accept(slot.commitTs());
         }
-        sequencer.acknowledge(slot);
+        if (durability == null) {
+            CallBatch.leave();
+            sequencer.acknowledge(slot);
+        } else {
+            CommitSlot placed = slot;
+            durability.accept(() -> sequencer.acknowledge(placed));
+        }
         return new CommitAnswer.Committed(slot.commitTs());
     }
 

@@ -75,7 +75,7 @@ final class HomeCommits {
      */
     CommitAnswer send(Route home, Attempt attempt, Patience patience) {
         // The first of a batch works for all in it, so it must be able to wait.
-        WaitFree.refuse();
+        WaitFree.requireWaitingThread();
         return commit.once(home, attempt, patience);
     }
 

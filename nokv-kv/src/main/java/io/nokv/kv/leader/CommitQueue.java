@@ -2,11 +2,12 @@ package io.nokv.kv.leader;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.port.Promise;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Stamp;
 import io.nokv.control.time.Timestamp;
-import io.nokv.lsm.Engine;
+import io.nokv.kv.replica.ReplicatedEngine;
 import io.nokv.lsm.WriteTicket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Orders the commits whose home is one region. A commit queues without latches. One flow then fetches the timestamps of the whole queue, and judges
  * and appends the commits in timestamp order. So a commit's timestamp is requested only after it has queued, and a reader need wait only for the batch
- * whose timestamps are being fetched. Thread-safe.
+ * whose timestamps are being fetched. The commits of a batch share a Raft entry. Thread-safe.
  */
 final class CommitQueue {
     /** A queued commit. */
@@ -42,7 +43,7 @@ final class CommitQueue {
     /** A commit in the log that may not be durable yet. It has the timestamps from {@code first} on. */
     private record Appended(Timestamp first, WriteTicket ticket) {}
 
-    private final Engine writes;
+    private final ReplicatedEngine writes;
     private final RegionContext node;
     private final BooleanSupplier isClosed;
     private final Runnable onQueued;
@@ -58,7 +59,7 @@ final class CommitQueue {
     /** Every commit up to here has its place in the log. */
     private volatile Timestamp placed = Timestamp.ZERO;
 
-    CommitQueue(Engine writes, RegionContext node, BooleanSupplier isClosed, Runnable onQueued) {
+    CommitQueue(ReplicatedEngine writes, RegionContext node, BooleanSupplier isClosed, Runnable onQueued) {
         this.writes = writes;
         this.node = node;
         this.isClosed = isClosed;
@@ -68,25 +69,44 @@ final class CommitQueue {
     /** Returns after {@code entry} has been placed. A failure means that it wrote nothing. */
     void submit(Entry entry) {
         Queued mine = new Queued(entry, node.ports().scheduler().promise());
+        // The next calls of the same message can then share the request for timestamps. Any other commit takes this one along.
+        boolean isHeld = CallBatch.afterLastCall(this::placeHeld);
         boolean isFirst;
         guard.lock();
         try {
             queue.add(mine);
-            isFirst = !working;
-            working = true;
+            isFirst = !working && !isHeld;
+            working |= isFirst;
         } finally {
             guard.unlock();
         }
         onQueued.run();
         if (isFirst && placeBatch()) {
-            node.ports().scheduler().execute("commit-queue", () -> {
-                boolean more = true;
-                while (more) {
-                    more = placeBatch();
-                }
-            });
+            placeInBackground();
         }
         mine.placed.await();
+    }
+
+    private void placeHeld() {
+        guard.lock();
+        try {
+            if (working || queue.isEmpty()) {
+                return;
+            }
+            working = true;
+        } finally {
+            guard.unlock();
+        }
+        placeInBackground();
+    }
+
+    private void placeInBackground() {
+        node.ports().scheduler().execute("commit-queue", () -> {
+            boolean more = true;
+            while (more) {
+                more = placeBatch();
+            }
+        });
     }
 
     /** Returns whether more commits have queued meanwhile. */
@@ -103,7 +123,9 @@ final class CommitQueue {
             guard.unlock();
         }
         try {
-            stamp(taken).forEach(this::place);
+            placeAll(stamp(taken));
+            // Not earlier: the first commit to wait for durability would close the shared entry.
+            taken.forEach(queued -> queued.placed.complete(null));
         } catch (RuntimeException | Error e) {
             taken.forEach(queued -> queued.placed.fail(e));
         }
@@ -136,6 +158,14 @@ final class CommitQueue {
         return all;
     }
 
+    private void placeAll(List<Stamped> all) {
+        if (all.size() == 1) {
+            place(all.getFirst());
+        } else {
+            writes.inSharedEntry(() -> all.forEach(this::place));
+        }
+    }
+
     private void place(Stamped one) {
         Entry entry = one.queued.entry;
         Timestamp commitTs = one.order();
@@ -157,7 +187,6 @@ final class CommitQueue {
             } finally {
                 guard.unlock();
             }
-            one.queued.placed.complete(null);
         } catch (RuntimeException | Error e) {
             one.queued.placed.fail(e);
         }
@@ -222,7 +251,7 @@ final class CommitQueue {
     boolean isEmpty() {
         guard.lock();
         try {
-            return !working;
+            return !working && queue.isEmpty();
         } finally {
             guard.unlock();
         }

@@ -1,5 +1,6 @@
 package io.nokv.kv.replica;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
@@ -38,11 +39,15 @@ import org.jspecify.annotations.Nullable;
  * store has applied it. Reads of the latest state see what is under way. Good for one leadership: after the first write that did
  * not get through, every write is OVERLOADED, for another node may lead. Thread-safe.
  *
- * <p>Sequence numbers are those of the batches of this leadership, from 1.
+ * <p>Sequence numbers are those of the Raft entries of this leadership, from 1. The batches of a {@linkplain #inSharedEntry shared entry} have
+ * the same number.
  */
 public final class ReplicatedEngine extends RegionEngine {
     private static final long MAX_BYTES = 16 << 20;
     private static final int MAX_BATCHES = 8_192;
+    /** A shared entry is proposed at this size, and a larger batch has its own. */
+    private static final int SHARED_ENTRY_BYTES = 64 << 10;
+    private static final Runnable NOTHING = () -> {};
     /**
      * The state from which one later engine may write without a fencing entry of its own.
      *
@@ -72,7 +77,21 @@ public final class ReplicatedEngine extends RegionEngine {
     private volatile long appliedIndex;
     private volatile NokvException lost;
 
-    private record InFlight(long number, WriteBatch batch, int bytes, Promise<Void> over) implements WriteTicket {
+    private boolean isSharing;
+    /** The last entry in flight if it has not been proposed yet, with its command so far. */
+    private volatile @Nullable InFlight open;
+    private @Nullable ByteWriter openCommand;
+
+    /** The batches of one Raft entry. */
+    private final class InFlight implements WriteTicket {
+        private final long number;
+        private final List<WriteBatch> batches = new ArrayList<>(1);
+        private final Promise<Void> over = scheduler.promise();
+        private int bytes;
+
+        InFlight(long number) {
+            this.number = number;
+        }
         @Override
         public long sequence() {
             return number;
@@ -80,6 +99,9 @@ public final class ReplicatedEngine extends RegionEngine {
 
         @Override
         public void awaitDurable() {
+            if (open == this) {
+                proposeOpen();
+            }
             over.await();
         }
     }
@@ -205,10 +227,18 @@ public final class ReplicatedEngine extends RegionEngine {
         awaitRoom(batch.payloadBytes());
         InFlight mine;
         Promise<ProposalOutcome> outcome;
+        Runnable afterUnlock = NOTHING;
         guard.lock();
         try {
             if (lost != null) {
                 throw new NokvException(lost.code(), lost.getMessage(), lost);
+            }
+            boolean shares = isSharing && batch.payloadBytes() < SHARED_ENTRY_BYTES;
+            if (!shares || (open != null && open.bytes >= SHARED_ENTRY_BYTES)) {
+                afterUnlock = closeOpen();
+            }
+            if (shares) {
+                return addToOpen(batch);
             }
             long number = last + 1;
             byte[] command = WriteCommand.batch(token, earlierBatches + number, batch, layout);
@@ -217,17 +247,99 @@ public final class ReplicatedEngine extends RegionEngine {
                         + region.regionId() + " exceeds the cluster's limit of " + RaftStore.MAX_COMMAND_BYTES
                         + " bytes; split the transaction into several");
             }
-            mine = new InFlight(number, batch, command.length, scheduler.promise());
             outcome = propose(batch, command);
-            inFlight.add(mine);
-            inFlightBytes += mine.bytes;
-            last = number;
-            pending.add(batch.ops(), number);
+            mine = nextEntry();
+            add(mine, batch, command.length);
         } finally {
             guard.unlock();
+            afterUnlock.run();
         }
         outcome.whenDone((what, failure) -> settled(mine, what, failure));
         return mine;
+    }
+
+    private InFlight nextEntry() {
+        InFlight entry = new InFlight(last + 1);
+        inFlight.add(entry);
+        last = entry.number;
+        return entry;
+    }
+
+    private void add(InFlight entry, WriteBatch batch, int bytes) {
+        entry.batches.add(batch);
+        entry.bytes += bytes;
+        inFlightBytes += bytes;
+        pending.add(batch.ops(), entry.number);
+    }
+
+    /**
+     * Runs {@code writes}, and proposes the batches that any task submits meanwhile as one Raft entry. They are visible at once, as always. A wait
+     * for one of them proposes the entry early, so {@code writes} may block. Only one task may call this at a time.
+     */
+    public void inSharedEntry(Runnable writes) {
+        setSharing(true);
+        try {
+            writes.run();
+        } finally {
+            setSharing(false);
+            proposeOpen();
+        }
+    }
+
+    private void setSharing(boolean shares) {
+        guard.lock();
+        try {
+            isSharing = shares;
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    private InFlight addToOpen(WriteBatch batch) {
+        byte[] operations = WriteCommand.operations(batch, layout);
+        if (observer != null) {
+            observer.applying(batch);
+        }
+        if (open == null) {
+            open = nextEntry();
+            openCommand = WriteCommand.header(token, earlierBatches + last, 4 * operations.length);
+        }
+        openCommand.raw(operations);
+        add(open, batch, operations.length);
+        return open;
+    }
+
+    private void proposeOpen() {
+        Runnable afterUnlock;
+        guard.lock();
+        try {
+            afterUnlock = closeOpen();
+        } finally {
+            guard.unlock();
+        }
+        afterUnlock.run();
+    }
+
+    /** Proposes the open entry, if there is one. The caller holds the guard, and runs the result after releasing it. */
+    private Runnable closeOpen() {
+        InFlight entry = open;
+        if (entry == null) {
+            return NOTHING;
+        }
+        byte[] command = openCommand.finish();
+        dropOpen();
+        try {
+            Promise<ProposalOutcome> outcome = store.propose(region, command);
+            return () -> outcome.whenDone((what, failure) -> settled(entry, what, failure));
+        } catch (RuntimeException | Error e) {
+            // Its writes are visible already, so this leadership cannot go on.
+            return () -> lose(e.toString());
+        }
+    }
+
+    private void dropOpen() {
+        open = null;
+        openCommand = null;
     }
 
     /** Passes a batch to Raft. If this throws, the batch has left no trace. */
@@ -263,7 +375,7 @@ public final class ReplicatedEngine extends RegionEngine {
             } finally {
                 guard.unlock();
             }
-            oldest.over.await();
+            oldest.awaitDurable();
         }
     }
 
@@ -285,9 +397,11 @@ public final class ReplicatedEngine extends RegionEngine {
             while (!inFlight.isEmpty() && inFlight.peek().number <= number) {
                 InFlight batch = inFlight.poll();
                 inFlightBytes -= batch.bytes;
-                pending.applied(batch.batch.ops(), batch.number);
-                if (observer != null) {
-                    observer.applied(batch.batch);
+                for (WriteBatch writes : batch.batches) {
+                    pending.applied(writes.ops(), batch.number);
+                    if (observer != null) {
+                        observer.applied(writes);
+                    }
                 }
                 over.add(batch);
             }
@@ -307,6 +421,7 @@ public final class ReplicatedEngine extends RegionEngine {
         try {
             isFirst = lost == null;
             lost = isFirst ? new NokvException(FailureCode.OVERLOADED, why) : lost;
+            dropOpen();
             while (!inFlight.isEmpty() && inFlight.peekLast().number >= number) {
                 InFlight batch = inFlight.pollLast();
                 inFlightBytes -= batch.bytes;
@@ -331,6 +446,7 @@ public final class ReplicatedEngine extends RegionEngine {
             isFirst = lost == null;
             lost = isFirst ? reason : lost;
             left = List.copyOf(inFlight);
+            dropOpen();
             inFlight.clear();
             inFlightBytes = 0;
         } finally {
@@ -346,8 +462,10 @@ public final class ReplicatedEngine extends RegionEngine {
     /** As {@link #close}, after what is under way has had so long: the next leader may carry it out, and this store hear of that. */
     public void close(long nanos) {
         List<InFlight> left;
+        Runnable afterUnlock;
         guard.lock();
         try {
+            afterUnlock = closeOpen();
             lost = lost == null
                     ? new NokvException(FailureCode.OVERLOADED,
                             "this node is no longer the leader of the region; try again")
@@ -356,10 +474,11 @@ public final class ReplicatedEngine extends RegionEngine {
         } finally {
             guard.unlock();
         }
+        afterUnlock.run();
         Promise<Void> settled = scheduler.promise();
-        AtomicInteger open = new AtomicInteger(left.size());
+        AtomicInteger unsettled = new AtomicInteger(left.size());
         left.forEach(batch -> batch.over.whenDone((_, _) -> {
-            if (open.decrementAndGet() == 0) {
+            if (unsettled.decrementAndGet() == 0) {
                 settled.complete(null);
             }
         }));
@@ -467,7 +586,7 @@ public final class ReplicatedEngine extends RegionEngine {
             guard.unlock();
         }
         if (wanted != null) {
-            wanted.over.await();
+            wanted.awaitDurable();
         }
     }
 }

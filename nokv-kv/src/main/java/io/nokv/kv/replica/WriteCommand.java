@@ -27,8 +27,23 @@ final class WriteCommand {
 
     /** @param layout of the region, which has the keys of {@code batch} where that says */
     static byte[] batch(long token, long number, WriteBatch batch, RegionLayout layout) {
-        ByteWriter out = new ByteWriter((int) Math.min(1 << 26, 64 + batch.payloadBytes() + 12L * batch.ops().size()));
-        out.u8(BATCH).u64(token).varint(number);
+        return encode(batch, layout, header(token, number, capacity(batch)));
+    }
+
+    /** Starts a command, to which the caller appends {@link #operations}. */
+    static ByteWriter header(long token, long number, int capacity) {
+        return new ByteWriter(capacity).u8(BATCH).u64(token).varint(number);
+    }
+
+    static byte[] operations(WriteBatch batch, RegionLayout layout) {
+        return encode(batch, layout, new ByteWriter(capacity(batch)));
+    }
+
+    private static int capacity(WriteBatch batch) {
+        return (int) Math.min(1 << 26, 64 + batch.payloadBytes() + 12L * batch.ops().size());
+    }
+
+    private static byte[] encode(WriteBatch batch, RegionLayout layout, ByteWriter out) {
         for (Op op : batch.ops()) {
             int family = RegionLayout.familyOf(op.family()).code() * 2;
             switch (op) {

@@ -3,6 +3,7 @@ package io.nokv.kv.store;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.Invariant;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
@@ -89,7 +90,8 @@ public final class CommitSequencer {
         if (first) {
             placeUntil(mine);
         }
-        return mine.promise.await();
+        // The turn of another commit is short, and the next calls of a batch would wait for it too.
+        return mine.promise.isDone() ? mine.promise.await() : CallBatch.waitTogether(mine.promise::await);
     }
 
     /** Works on the queue until {@code mine} is done (null: until it is empty), then hands it on. */

@@ -2,6 +2,7 @@ package io.nokv.lsm.vfs;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.system.WaitFree;
 import io.nokv.base.vfs.VfsFile;
 import java.lang.foreign.MemorySegment;
@@ -64,7 +65,7 @@ final class RealFile implements VfsFile {
         enter();
         try (Posix.Scratch scratch = Posix.Scratch.take()) {
             int wanted = Math.min(into.remaining(), Posix.Scratch.BYTES);
-            int got = WaitFree.isHere() ? Posix.readCached(scratch, fd, offset, wanted) : 0;
+            int got = WaitFree.isHere() || CallBatch.isActive() ? Posix.readCached(scratch, fd, offset, wanted) : 0;
             if (got == 0) {
                 WaitFree.refuse();
                 got = Posix.read(scratch, fd, path, offset, wanted);

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
@@ -64,7 +65,10 @@ public final class ChangeSet {
     private boolean defersQuotas;
     private boolean trial;
     private boolean mayBeToldEarly;
-    private boolean committed;
+    /** The version of the commit, or 0. */
+    private long committedAt;
+    /** The wait for a commit that is not durable yet, or null. */
+    private @Nullable Runnable durability;
     /** The user who commits, and the version of the settings from which the annotation was made. */
     private @Nullable Actor actor;
     private long annotatedAt;
@@ -488,16 +492,27 @@ public final class ChangeSet {
                         ? commitUnderSettings(changed)
                         : shared.usage.commit(txn, usage, parts, () -> commitUnderSettings(changed)));
         if (outcome instanceof CommitOutcome.Committed(long version)) {
-            committed = true;
-            if (whenCommitted != null) {
-                whenCommitted.accept(version);
-            }
-            unlocked.forEach(shared.lockWaits::changed);
-            for (MountChanges mount : changed) {
-                shared.totals.grew(mount.mount, mount.reads.mountName, totals);
+            committedAt = version;
+            if (durability == null) {
+                notifyOfCommit();
             }
         }
         return outcome;
+    }
+
+    private void notifyOfCommit() {
+        if (whenCommitted != null) {
+            whenCommitted.accept(committedAt);
+        }
+        unlocked.forEach(shared.lockWaits::changed);
+        for (MountChanges mount : mounts.values()) {
+            shared.totals.grew(mount.mount, mount.reads.mountName, totals);
+        }
+    }
+
+    /** Lets the {@link CallBatch} wait for durability, after {@link #ended}. The commit must be the last thing that the call does. */
+    public void deferDurability() {
+        txn.deferDurability(wait -> durability = wait);
     }
 
     /** Checks the settings last, after any refill of an allowance, so that a change of them has the least time to fail the commit. */
@@ -549,6 +564,20 @@ public final class ChangeSet {
     /** To be called once, when the transaction has ended with a known outcome. */
     public void ended() {
 
-        numbers.end(committed);
+        Runnable wait = durability;
+        if (wait == null) {
+            numbers.end(committedAt != 0);
+            return;
+        }
+        CallBatch.defer(() -> {
+            try {
+                wait.run();
+            } catch (NokvException e) {
+                throw NamespaceException.of(e);
+            }
+            notifyOfCommit();
+            // Not earlier: a counter of inode numbers that is evicted is read again from durable rows.
+            numbers.end(true);
+        });
     }
 }

@@ -2,9 +2,11 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 
@@ -21,7 +23,22 @@ public final class ReadViews {
         if (context.asyncLeader() == asyncLeader && asyncLeader != ALWAYS_DURABLE) {
             return runner.viewAt(runner.ordered().version()).version();
         }
-        return context.maxStalenessMillis() == 0 ? runner.readVersion() : at(runner, asyncLeader, 0).version();
+        if (context.maxStalenessMillis() != 0) {
+            return at(runner, asyncLeader, 0).version();
+        }
+        long shared = batchVersion(runner);
+        return shared == 0 ? runner.readVersion() : shared;
+    }
+
+    /** Returns the read version of the call's batch, or 0. A single server shares none: a new one is free, and causes fewer conflicts. */
+    private static long batchVersion(TxnRunner runner) {
+        return CallBatch.isActive() && runner.isDistributed() ? CallBatch.readVersion(runner::readVersion) : 0;
+    }
+
+    /** Begins the first attempt of a client's change. */
+    public static Txn beginCall(TxnRunner runner) {
+        long shared = batchVersion(runner);
+        return shared == 0 ? runner.begin() : runner.begin(shared);
     }
 
     /** Returns the store at {@code version}. For 0 it returns the latest version that the current call's context requires. */
@@ -31,9 +48,11 @@ public final class ReadViews {
             if (context.asyncLeader() == asyncLeader) {
                 return runner.ordered();
             }
-            return context.maxStalenessMillis() == 0
-                    ? runner.latest()
-                    : runner.recent(context.maxStalenessMillis());
+            if (context.maxStalenessMillis() != 0) {
+                return runner.recent(context.maxStalenessMillis());
+            }
+            long shared = batchVersion(runner);
+            return shared == 0 ? runner.latest() : runner.viewAt(shared);
         }
         if (version < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot read at the requested version: version "

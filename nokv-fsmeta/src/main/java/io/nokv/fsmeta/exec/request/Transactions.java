@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.request;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Entry;
@@ -120,7 +121,8 @@ public final class Transactions {
                     answers -> answers.earlierVersion != 0,
                     early == null
                             ? null
-                            : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)));
+                            : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)),
+                    true);
         } catch (NamespaceException e) {
             // VERSION_TOO_OLD asks the caller to send the same request again.
             if (id == null || steps.isEmpty() || !CallContext.current().isRetry() || !e.reason().isConclusive()
@@ -153,7 +155,7 @@ public final class Transactions {
             }
             remembered.remember(rejection, options.requestTtlMillis());
             return new Answers(List.of(), 0);
-        }, answers -> answers.earlierVersion != 0, null);
+        }, answers -> answers.earlierVersion != 0, null, false);
         if (done.value().earlierVersion == 0) {
             throw rejection;
         }
@@ -162,20 +164,24 @@ public final class Transactions {
 
     /** Runs {@code body} in one transaction after the other until one commits. */
     public <T> Done<T> run(Function<ChangeSet, T> body) {
-        return run(body, _ -> false, null);
+        return run(body, _ -> false, null, false);
     }
 
     /**
      * @param known whether an answer needs no commit
      * @param early is told an answer with the version of its commit, which is not durable yet; null for nobody
+     * @param isWholeCall whether the transaction is all that a client's call does, so that it may share the work of a {@link CallBatch}
      */
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
-            ObjLongConsumer<T> early) {
+            ObjLongConsumer<T> early, boolean isWholeCall) {
         for (int attempt = 1;; attempt++) {
             Txn txn = CallContext.current().asyncLeader() == asyncLeader
                     ? runner.beginOrdered()
-                    : runner.begin();
+                    : isWholeCall && attempt == 1 ? ReadViews.beginCall(runner) : runner.begin();
             ChangeSet changes = changeSets.begin(txn);
+            if (isWholeCall && CallBatch.isActive()) {
+                changes.deferDurability();
+            }
             changes.retriedOnConflict();
             if (early != null) {
                 changes.mayBeToldEarly();

@@ -31,6 +31,7 @@ class ClusterPlantedBugsTest {
             READERS_PASS_LOCKS;            KEYS; the finality of reads
             OLDER_VERSIONS_ARE_SWEPT_TOO;  SNAPSHOTS; the contents of a version
             MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
+            TIMESTAMP_BEFORE_ARRIVAL;      MESSAGES; linearizability
             GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
             """)
     void isFoundQuickly(PlantedBug bug, Scenario scenario, String rules) {

@@ -45,6 +45,12 @@ class ClusterSimTest {
     }
 
     @Test
+    void batchesOfCallsSurviveFaults() {
+        assertHappened(run(Scenario.MESSAGES, "batchesOfCallsSurviveFaults", Tier.size(2, 20)), "Change done",
+                "Read done", "Histories decided", "Splits");
+    }
+
+    @Test
     void everySnapshotReadsBackExactly() {
         assertHappened(run(Scenario.SNAPSHOTS, "everySnapshotReadsBackExactly", Tier.size(2, 20)), "Snapshots",
                 "Retired",

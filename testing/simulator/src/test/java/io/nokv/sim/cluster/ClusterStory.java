@@ -58,7 +58,9 @@ final class ClusterStory {
         COUNTERS,
         /** File system calls on one mount, with the coordinator. */
         NAMESPACE,
-        /** The same, while members are lost, removed and added. */
+        /** The same, but the calls arrive in messages, which run as batches. */
+        MESSAGES,
+        /** File system calls while members are lost, removed and added. */
         MEMBERS,
         /** Gateways with a blob store, on one mount with the coordinator. */
         CONTENTS,
@@ -89,7 +91,7 @@ final class ClusterStory {
         cluster.calls().lateMessages(random.chance(0.7) ? 0.2 : 0);
         this.workload = switch (scenario) {
             case KEYS, COUNTERS -> new KvWorkload(cluster, scenario == Scenario.COUNTERS);
-            case NAMESPACE, MEMBERS -> new NamespaceWorkload(cluster);
+            case NAMESPACE, MESSAGES, MEMBERS -> new NamespaceWorkload(cluster, scenario == Scenario.MESSAGES);
             case CONTENTS -> new ContentWorkload(cluster);
             case SNAPSHOTS -> new SnapshotWorkload(cluster);
             case COLUMNS -> new ColumnWorkload(cluster);
@@ -174,7 +176,7 @@ final class ClusterStory {
         world.run(() -> {
             cluster.begin();
             if (scenario == Scenario.NAMESPACE || scenario == Scenario.CONTENTS || scenario == Scenario.SNAPSHOTS
-                    || scenario == Scenario.COLUMNS) {
+                    || scenario == Scenario.COLUMNS || scenario == Scenario.MESSAGES) {
                 cluster.moves().enforce();
                 stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
                         .forEach(id -> cluster.join(id, Member.State.ACTIVE));

@@ -24,15 +24,18 @@ import io.nokv.sim.check.NamespaceModel;
 import io.nokv.sim.check.Operation;
 import io.nokv.sim.check.Tree;
 import io.nokv.sim.namespace.Clients;
+import io.nokv.sim.namespace.Inbox;
 import io.nokv.sim.namespace.NamespaceStory;
 import io.nokv.sim.world.SimEntropy;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -57,6 +60,9 @@ final class NamespaceWorkload implements Workload {
     private final List<Promise<Void>> running = new ArrayList<>();
     private final List<Map.Entry<ClusterProcess, Promise<?>>> calls = new ArrayList<>();
     private final List<Attempt> unanswered = new ArrayList<>();
+    /** The time in which the calls to a node form a message; 0 if each runs alone. */
+    private final long messageNanos;
+    private final IdentityHashMap<ClusterProcess, Inbox> inboxes = new IdentityHashMap<>();
     private final Set<RequestId> sent = new HashSet<>();
     /** The tree of each snapshot as it was first read; empty if that failed. */
     private final TreeMap<Long, List<Entry>> snapshots = new TreeMap<>();
@@ -64,7 +70,9 @@ final class NamespaceWorkload implements Workload {
     private Attributes root;
     private boolean stopped;
 
-    NamespaceWorkload(SimulatedCluster cluster) {
+    /** @param inMessages whether calls run in batches, and most of them at the same node */
+    NamespaceWorkload(SimulatedCluster cluster, boolean inMessages) {
+        this.messageNanos = inMessages ? cluster.world().entropy("messages").between(MILLI, 20 * MILLI) : 0;
         this.cluster = cluster;
         this.random = cluster.world().entropy("namespace clients");
         this.clients = new Clients(random.fork("calls"), (int) random.between(2, 4), cluster.settings().executor());
@@ -130,13 +138,17 @@ final class NamespaceWorkload implements Workload {
     /** Returns null if the outcome is unknown. */
     private NamespaceAnswer ask(NamespaceCall call, RequestId id) {
         cluster.await("a node serves", () -> !cluster.serving().isEmpty());
-        ClusterProcess process = anyServing();
+        ClusterProcess process = messageNanos != 0 && random.chance(0.7) ? cluster.serving().getLast() : anyServing();
         unanswered.removeIf(earlier -> earlier.answer.isDone() || !earlier.process.isUp());
         boolean wasRunning = unanswered.stream().anyMatch(earlier -> Objects.equals(earlier.id, id));
         CallContext context = id == null || sent.add(id) ? CallContext.PLAIN : CallContext.PLAIN.asRetry();
         Promise<NamespaceAnswer> answer = cluster.world().driver().scheduler().promise();
-        process.node().scheduler().execute("client",
-                () -> answer.complete(context.call(() -> Clients.ask(process.namespace(), call, id))));
+        Supplier<NamespaceAnswer> run = () -> context.call(() -> Clients.ask(process.namespace(), call, id));
+        if (messageNanos == 0) {
+            process.node().scheduler().execute("client", () -> answer.complete(run.get()));
+        } else {
+            inboxes.computeIfAbsent(process, _ -> new Inbox(process.node(), messageNanos)).send(run, answer);
+        }
         calls.add(Map.entry(process, answer));
         if (!cluster.settles(answer, patienceNanos)) {
             unanswered.add(new Attempt(id, process, answer));

@@ -4,6 +4,7 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.CounterRecord.Change;
 import io.nokv.base.codec.CounterRecord.Delta;
+import io.nokv.base.port.CallBatch;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.coordinator.Answer;
@@ -403,6 +404,22 @@ enum PlantedBug {
                     txn.check(Keys.mount(1));
                 }
                 return method.invoke(txn, arguments);
+            });
+        }
+    },
+    /** A batch of calls reads at the timestamp of the node's previous batch, which was taken before its calls arrived. */
+    TIMESTAMP_BEFORE_ARRIVAL {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            long[] previous = {0};
+            return Proxies.of(TxnRunner.class, (_, method, arguments) -> {
+                Object result = method.invoke(right, arguments);
+                if (!method.getName().equals("readVersion") || !CallBatch.isActive()) {
+                    return result;
+                }
+                long stale = previous[0] == 0 ? (long) result : previous[0];
+                previous[0] = (long) result;
+                return stale;
             });
         }
     },

@@ -42,6 +42,9 @@ class BadDiskTest {
     private static long storm(long seed, String replay) {
         World world = new World(seed, replay);
         NamespaceStory story = new NamespaceStory(world, 4, 40);
+        if (seed % 2 == 0) {
+            story.inMessages();
+        }
         long[] faults = {0};
         world.run(() -> {
             SimEntropy random = world.entropy("bad disk");

@@ -130,16 +130,16 @@ public final class Clients {
     }
 
     /** Client {@code client}, until it has made {@code calls} calls in all its lives. */
-    void run(int client, LocalNamespace namespace, int calls) {
+    void run(int client, Asker asker, int calls) {
         if (pending[client] != null) {
-            answer(client, namespace, pending[client], true);
+            answer(client, asker, pending[client], true);
         }
         while (done[client] < calls) {
             NamespaceCall call = anyCall();
             RequestId id = anyId(call);
             done[client]++;
             pending[client] = new Pending(history.invoke(client, call), call, id);
-            answer(client, namespace, pending[client], false);
+            answer(client, asker, pending[client], false);
         }
     }
 
@@ -153,9 +153,9 @@ public final class Clients {
         return call instanceof NamespaceCall.Change || call instanceof NamespaceCall.Transact;
     }
 
-    private void answer(int client, LocalNamespace namespace, Pending call, boolean again) {
+    private void answer(int client, Asker asker, Pending call, boolean again) {
         pending[client] = null;
-        if (!answered(call, ask(namespace, call.call, call.id), again)) {
+        if (!answered(call, asker.ask(call.call, call.id), again)) {
             unsettled.add(call.operation);
         }
     }

@@ -34,6 +34,9 @@ class NamespaceSimTest {
     private static Outcome storm(long seed, String replay) {
         World world = new World(seed, replay);
         NamespaceStory story = new NamespaceStory(world, CLIENTS, CALLS_EACH);
+        if (seed % 2 == 0) {
+            story.inMessages();
+        }
         world.run(() -> {
             SimDisk disk = new SimDisk(world, "d");
             new Lives(world, disk).run(4, 1_500, 100, story::live, story::died);

@@ -57,6 +57,8 @@ public final class NamespaceStory {
     private Attributes root;
     private boolean undecided;
     private boolean badDisk;
+    /** The time in which calls form a message; 0 if each runs alone. */
+    private long messageNanos;
 
     NamespaceStory(World world, int clients, int callsEach) {
         this(world, clients, callsEach, 400_000, PreemptingRunner::new);
@@ -77,6 +79,11 @@ public final class NamespaceStory {
         this.kvOptions = anyKvOptions(random);
         this.executorOptions = anyExecutorOptions(random);
         this.clients = new Clients(world.entropy("clients"), clients, executorOptions);
+    }
+
+    /** Makes the calls of the clients arrive in messages, which run as batches. */
+    void inMessages() {
+        messageNanos = world.entropy("messages").between(1_000, 200_000);
     }
 
     /** Options that make the store do now what it usually does in hours. */
@@ -136,10 +143,14 @@ public final class NamespaceStory {
         if (random.nextInt(2) == 0) {
             namespace.setQuota(Clients.MOUNT, Namespace.ROOT_INODE, 0, random.between(15, 60));
         }
+        Inbox inbox = new Inbox(node, messageNanos);
+        Clients.Asker asker = (call, id) -> messageNanos == 0
+                ? Clients.ask(namespace, call, id)
+                : inbox.send(() -> Clients.ask(namespace, call, id), node.scheduler().promise()).await();
         List<Promise<Void>> ends = new ArrayList<>();
         for (int c = 0; c < clients.count(); c++) {
             int client = c;
-            ends.add(node.scheduler().start("client", () -> clients.run(client, namespace, callsEach)));
+            ends.add(node.scheduler().start("client", () -> clients.run(client, asker, callsEach)));
         }
         ends.add(node.scheduler().start("snapshotter", () -> excusing(() -> snapshot(namespace))));
         ends.add(node.scheduler().start("auditor", () -> excusing(() -> auditMeanwhile(node, namespace))));

@@ -23,7 +23,9 @@ enum PlantedBug {
     /** What is charged in a directory is counted after the change, in a transaction of its own. */
     CHARGE_OUTSIDE_THE_TRANSACTION,
     /** The inode of a hard-linked file, with its link count, is written after the change. */
-    LINK_COUNT_OUTSIDE_THE_TRANSACTION;
+    LINK_COUNT_OUTSIDE_THE_TRANSACTION,
+    /** A batch of calls replies without waiting until its commits are durable. */
+    REPLY_BEFORE_DURABILITY;
 
     /** The store of {@code node} with this bug in it. */
     TxnRunner in(TxnRunner store, SimNode node) {
@@ -38,7 +40,7 @@ enum PlantedBug {
         private final PlantedBug bug;
 
         Buggy(TxnRunner store, SimNode node, PlantedBug bug) {
-            super(store, node, 0.5);
+            super(store, node, bug == REPLY_BEFORE_DURABILITY ? 0 : 0.5);
             this.bug = bug;
         }
 
@@ -53,6 +55,11 @@ enum PlantedBug {
 
             BuggyTxn(Txn txn) {
                 super(txn);
+            }
+
+            @Override
+            public void deferDurability(Consumer<Runnable> durability) {
+                super.deferDurability(bug == REPLY_BEFORE_DURABILITY ? _ -> {} : durability);
             }
 
             @Override

@@ -21,6 +21,9 @@ class PlantedBugsTest {
     private static void storm(long seed, PlantedBug bug) {
         World world = new World(seed, Seeds.replay(PlantedBugsTest.class, "isFound", seed));
         NamespaceStory story = new NamespaceStory(world, 5, 60, 400_000, bug::in);
+        if (bug == PlantedBug.REPLY_BEFORE_DURABILITY) {
+            story.inMessages();
+        }
         world.run(() -> {
             new Lives(world, new SimDisk(world, "d")).run(3, 1_500, 100, story::live, story::died);
             story.check();

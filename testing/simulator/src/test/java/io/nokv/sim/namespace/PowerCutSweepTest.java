@@ -24,11 +24,14 @@ class PowerCutSweepTest {
     private static final long BUSY = 150;
 
     /** Runs the workload of {@code seed} with {@code fault} at call {@code number}, then a second life. */
-    private static SimDisk run(long seed, String replay, int callsEach, long number, Fault fault) {
+    private static SimDisk run(long seed, String replay, int callsEach, boolean inMessages, long number, Fault fault) {
         // Disk calls take time, so that flows meet; everything else is calm, so that the calls are the same each time.
         World world = new World(seed, new Knobs(0.5, 500, 20_000, 2_000, 40_000, 0, 0, 20_000_000),
                 replay + " (cut at call " + number + ")", null);
         NamespaceStory story = new NamespaceStory(world, CLIENTS, callsEach, 12_000, PreemptingRunner::new);
+        if (inMessages) {
+            story.inMessages();
+        }
         SimDisk[] disk = new SimDisk[1];
         world.run(() -> {
             disk[0] = new SimDisk(world, "d");
@@ -47,17 +50,17 @@ class PowerCutSweepTest {
         return disk[0];
     }
 
-    private static void sweep(long seed, String replay, int callsEach, int stride) {
+    private static void sweep(long seed, String replay, int callsEach, boolean inMessages, int stride) {
         // The first workload from this seed on that keeps the disk busy.
         long workload = seed;
-        long calls = run(workload, replay, callsEach, 0, null).calls();
+        long calls = run(workload, replay, callsEach, inMessages, 0, null).calls();
         for (int i = 0; calls < BUSY && i < 100; i++) {
-            calls = run(++workload, replay, callsEach, 0, null).calls();
+            calls = run(++workload, replay, callsEach, inMessages, 0, null).calls();
         }
         assertTrue(calls >= BUSY, "a dull workload of " + calls + " calls");
         for (long call = 1; call <= calls; call += stride) {
-            run(workload, replay, callsEach, call, new Fault.PowerCut(false));
-            run(workload, replay, callsEach, call, new Fault.PowerCut(true));
+            run(workload, replay, callsEach, inMessages, call, new Fault.PowerCut(false));
+            run(workload, replay, callsEach, inMessages, call, new Fault.PowerCut(true));
         }
         System.out
                 .println("power cut before and after one in " + stride + " of " + calls + " disk calls, seed " + seed);
@@ -66,13 +69,19 @@ class PowerCutSweepTest {
     @Test
     void throughoutARecordedWorkload() {
         Seeds.run(PowerCutSweepTest.class, "throughoutARecordedWorkload", 1,
-                (seed, replay) -> sweep(seed, replay, 12, Tier.size(11, 1)));
+                (seed, replay) -> sweep(seed, replay, 12, false, Tier.size(11, 1)));
+    }
+
+    @Test
+    void throughoutBatchesOfCalls() {
+        Seeds.run(PowerCutSweepTest.class, "throughoutBatchesOfCalls", 1,
+                (seed, replay) -> sweep(seed, replay, 12, true, Tier.size(11, 1)));
     }
 
     @Test
     @Tag("slow")
     void everyCallOfManyRecordedWorkloads() {
         Seeds.run(PowerCutSweepTest.class, "everyCallOfManyRecordedWorkloads", Tier.soak(1, 20),
-                (seed, replay) -> sweep(seed, replay, 60, 1));
+                (seed, replay) -> sweep(seed, replay, 60, seed % 2 == 0, 1));
     }
 }
