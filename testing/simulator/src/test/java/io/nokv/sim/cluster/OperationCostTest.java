@@ -13,11 +13,20 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Asserts by counting that an operation's replicated steps and messages are few, and independent of the size of the cluster. */
+/** Checks by counting that operations keep their cost budgets, and that their costs are independent of the size of the cluster. */
 @Tag(Tier.INTEGRATION)
 class OperationCostTest {
     @Nested
     class Background extends BackgroundCosts {}
+
+    @Nested
+    class SingleServer extends ServerBudgets {}
+
+    @Nested
+    class Cluster extends ClusterBudgets {}
+
+    @Nested
+    class Statements extends StatementBudgets {}
 
     @Nested
     class Paths extends PathCosts {}
