@@ -1,7 +1,9 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.exec.Cancellation;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.temp.TempSchema;
@@ -15,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** The running statements and the open results of one session. Only the methods that cancel may be called from other threads. */
 final class ActiveStatements {
     private final List<QueryResult> open = new ArrayList<>();
-    private final Map<Long, Execution> running = new ConcurrentHashMap<>();
+    private final Map<Long, Cancellation> running = new ConcurrentHashMap<>();
     private final Runnable afterResult;
     private volatile boolean ending;
+    private long executionsWithEffects;
+    /** Whether the execution that ended last had been cancelled. */
+    private boolean endedCancelled;
 
     /** @param afterResult runs whenever a result has been closed */
     ActiveStatements(Runnable afterResult) {
@@ -26,17 +31,47 @@ final class ActiveStatements {
 
     /** Makes an execution cancellable, and returns it. */
     Execution started(long statementId, Execution execution) {
-        running.put(statementId, execution);
-        if (ending) {
-            execution.cancellation().cancel();
-        }
+        register(statementId, execution.cancellation());
         return execution;
+    }
+
+    private void register(long statementId, Cancellation cancellation) {
+        running.put(statementId, cancellation);
+        if (ending) {
+            cancellation.cancel();
+        }
+    }
+
+    /** Waits between two attempts of a statement. Fails with 57014 if it is cancelled. */
+    void pause(long statementId, Ports ports, long nanos) {
+        Cancellation cancellation = new Cancellation(ports.clock(), ports.scheduler(), 0);
+        register(statementId, cancellation);
+        if (endedCancelled) {
+            // The attempt was waiting for another node, and did not notice.
+            cancellation.cancel();
+        }
+        try {
+            cancellation.sleep(nanos);
+        } finally {
+            running.remove(statementId, cancellation);
+        }
     }
 
     /** Closes an execution that has no result. */
     void ended(long statementId, Execution execution) {
-        running.remove(statementId, execution);
+        remove(statementId, execution);
         execution.close();
+    }
+
+    private void remove(long statementId, Execution execution) {
+        running.remove(statementId, execution.cancellation());
+        executionsWithEffects += execution.memos().hasRunEffect() ? 1 : 0;
+        endedCancelled = execution.cancellation().wasCancelled();
+    }
+
+    /** Returns the number of ended executions that have called a function with an effect. */
+    long executionsWithEffects() {
+        return executionsWithEffects;
     }
 
     /**
@@ -52,7 +87,7 @@ final class ActiveStatements {
     }
 
     private void closed(QueryResult result) {
-        running.remove(result.statementId(), result.execution());
+        remove(result.statementId(), result.execution());
         open.remove(result);
         afterResult.run();
     }
@@ -72,18 +107,18 @@ final class ActiveStatements {
     }
 
     boolean cancel(long statementId) {
-        Execution execution = running.get(statementId);
-        if (execution == null) {
+        Cancellation cancellation = running.get(statementId);
+        if (cancellation == null) {
             return false;
         }
-        execution.cancellation().cancel();
+        cancellation.cancel();
         return true;
     }
 
     /** Cancels all present and future statements. */
     void cancelAll() {
         ending = true;
-        running.values().forEach(execution -> execution.cancellation().cancel());
+        running.values().forEach(Cancellation::cancel);
     }
 
     boolean isEnding() {

@@ -29,6 +29,9 @@ final class QueryResult implements SqlResult {
     /** Of {@link #buffered}. */
     private MemoryBudget kept;
     private SqlFailure later;
+    /** Whether the result of the next fetch is in {@link #firstRow}. */
+    private boolean isAhead;
+    private Object[] firstRow;
     private long rowsLeft;
     private boolean closed;
 
@@ -57,6 +60,27 @@ final class QueryResult implements SqlResult {
         return -1;
     }
 
+    /** Computes the first row now, and closes the result if that fails. */
+    void readAhead() {
+        try {
+            firstRow = cursor.next();
+            isAhead = true;
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            close();
+            throw SqlErrors.of(e);
+        }
+    }
+
+    private Object[] fetch() {
+        if (!isAhead) {
+            return cursor.next();
+        }
+        Object[] row = firstRow;
+        isAhead = false;
+        firstRow = null;
+        return row;
+    }
+
     @Override
     public Object[] next() {
         if (rowsLeft == 0) {
@@ -69,7 +93,7 @@ final class QueryResult implements SqlResult {
         }
         execution.cancellation().resumeTimer();
         try {
-            Object[] row = buffered == null ? cursor.next() : buffered.poll();
+            Object[] row = buffered == null ? fetch() : buffered.poll();
             if (row == null) {
                 SqlFailure failure = later;
                 later = null;
@@ -116,7 +140,7 @@ final class QueryResult implements SqlResult {
         execution.cancellation().resumeTimer();
         try {
             while (rest.size() < rowsLeft) {
-                Object[] row = cursor.next();
+                Object[] row = fetch();
                 if (row == null) {
                     break;
                 }

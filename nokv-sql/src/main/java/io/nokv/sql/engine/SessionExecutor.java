@@ -157,6 +157,12 @@ final class SessionExecutor implements SqlExecutor {
             long timeoutMillis) {
         PlannedStatement plan = prepared.plan();
         Run run = new Run(plan, bind(parameters, plan), statementId, maxRows, timeoutMillis);
+        return OutageWait.appliesTo(context, run)
+                ? OutageWait.run(context, run, each -> run(prepared, each))
+                : run(prepared, run);
+    }
+
+    private SqlResult run(Prepared prepared, Run run) {
         return prepared.startsShort(transaction.holdsRowLocks()) && !engine.ports().scheduler().mayWorkLong()
                 ? ShortAttempt.run(context, run, this::run)
                 : run(run);

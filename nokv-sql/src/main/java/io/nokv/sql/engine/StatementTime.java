@@ -23,9 +23,14 @@ final class StatementTime {
         } catch (RuntimeException e) {
             SqlFailure failure = SqlErrors.of(e);
             throw failure.reason().equals(SqlState.OVERLOADED.name()) && clock.monotonicNanos() - end >= 0
-                    ? SqlState.CANCELLED.failure("the statement took longer than its limit of " + timeoutMillis
-                            + " ms: " + failure.getMessage())
+                    ? exceeded(timeoutMillis, failure)
                     : failure;
         }
+    }
+
+    /** Returns the failure of a statement that has reached its limit while it waited because of {@code cause}. */
+    static SqlFailure exceeded(long timeoutMillis, SqlFailure cause) {
+        return SqlState.CANCELLED
+                .failure("the statement took longer than its limit of " + timeoutMillis + " ms: " + cause.getMessage());
     }
 }

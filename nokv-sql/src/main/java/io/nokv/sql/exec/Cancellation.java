@@ -33,7 +33,7 @@ public final class Cancellation {
     private volatile boolean partsCancelled;
 
     /** @param timeoutNanos 0 for no time limit */
-    Cancellation(Clock clock, Scheduler scheduler, long timeoutNanos) {
+    public Cancellation(Clock clock, Scheduler scheduler, long timeoutNanos) {
         this.clock = clock;
         this.scheduler = scheduler;
         this.timeoutNanos = timeoutNanos;
@@ -53,6 +53,11 @@ public final class Cancellation {
     /** Makes the statement fail at its next row, and its parts at their next check point. Any thread may call it. */
     public void cancel() {
         cancelled = true;
+    }
+
+    /** Returns whether {@link #cancel} has been called. */
+    public boolean wasCancelled() {
+        return cancelled;
     }
 
     /** Cancels the parts of the statement until {@code awaitEnd} returns. The statement itself can continue. */

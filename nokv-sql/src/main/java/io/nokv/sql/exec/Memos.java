@@ -24,6 +24,7 @@ public final class Memos {
     private final IdentityHashMap<Object, @Nullable Object> states = new IdentityHashMap<>();
     private final List<Runnable> closers = new ArrayList<>(0);
     private long effects;
+    private boolean hasRunEffect;
 
     /** @param effectsRefused the error of functions with an effect, or null if they may run */
     Memos(int slots, StatementMemory memory, @Nullable Supplier<SqlFailure> effectsRefused) {
@@ -56,8 +57,14 @@ public final class Memos {
         if (effectsRefused != null) {
             throw effectsRefused.get();
         }
+        hasRunEffect = true;
         effects += constant ? 0 : 1;
         return constant ? stateOf(function, effect) : effect.get();
+    }
+
+    /** Returns whether any function with an effect has been called. */
+    public boolean hasRunEffect() {
+        return hasRunEffect;
     }
 
     /** Returns the number of calls so far that would change the database again if their operator were run again. */

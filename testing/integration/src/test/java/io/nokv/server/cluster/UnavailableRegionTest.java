@@ -23,6 +23,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +110,26 @@ class UnavailableRegionTest {
                         .err();
                 assertTrue(rejection.contains("nokv cluster recover"), rejection);
             }
+            assertStatementsWaitWithinTheirLimit(cluster, url, lostInode, stopped);
+        }
+    }
+
+    private static void assertStatementsWaitWithinTheirLimit(TestCluster cluster, String url, String lostInode,
+            List<Long> stopped) throws Exception {
+        String limited = url + (url.contains("?") ? "&" : "?") + "statementTimeoutMillis=";
+        String count = "SELECT count(*) FROM entries WHERE mount = 'default' AND name = 'account' AND parent = "
+                + lostInode;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<List<String>> query = threads.submit(() -> ClusterChecks.query(limited + 300_000, count));
+            Future<List<String>> change = threads.submit(() -> ClusterChecks.query(limited + 300_000,
+                    "INSERT INTO entries (parent, name) VALUES (" + lostInode + ", 'late') RETURNING name"));
+            try {
+                SQLException late = assertThrows(SQLException.class, () -> ClusterChecks.query(limited + 4_000, count));
+                assertEquals("57014", late.getSQLState(), late::toString);
+            } finally {
+                stopped.forEach(id -> cluster.start(id.intValue()));
+            }
+            assertEquals(List.of(List.of("1"), List.of("late")), List.of(query.get(), change.get()));
         }
     }
 
