@@ -1,3 +1,4 @@
+import dataclasses
 import multiprocessing
 import os
 import pickle
@@ -77,6 +78,36 @@ class FileSystemTest(FileSystemCase):
             self.assertReason("UNSUPPORTED", nokv.ContentReader(CLIENT).read, CLIENT.stat(self.top + name, content=True))
         self.assertReason("UNSUPPORTED", self.fs.cp_file, self.root + "/unknown", self.root + "/copy")
         self.assertReason("SNAPSHOT_NOT_FOUND", self.fs.exists, "/default@none/f")
+
+    def test_a_label_applies_only_to_the_paths_that_its_snapshot_covers(self):
+        fs, old = self.fs, "/default@20261230" + self.top
+        fs.pipe_file(self.root + "/train/x", b"train")
+        fs.pipe_file(self.root + "/val/x", b"draft")
+        fixed = CLIENT.snapshot(self.top + "/train", "20261230", fixed=True, message="first")
+        self.assertEqual((True, self.top + "/train", "first", "admin"), (fixed.fixed, fixed.path, fixed.message, fixed.author))
+        fs.pipe_file(self.root + "/val/x", b"finished")
+        self.assertReason("SNAPSHOT_NOT_FOUND", fs.cat_file, old + "/val/x")
+        self.addCleanup(CLIENT.retire_snapshot, CLIENT.snapshot(self.top + "/val", "20261230"))
+        fs.rm(self.root + "/train", recursive=True)
+        fs.pipe_file(self.root + "/train/x", b"replaced")
+        self.assertEqual([b"train", b"finished"], [fs.cat_file(old + "/train/x"), fs.cat_file(old + "/val/x")])
+        self.assertFalse(fs.exists(old + "/val/none"))
+        self.assertEqual(nokv.ResolvedVersion(fixed.version, fixed), CLIENT.resolve_version("20261230", self.top + "/train"))
+        self.assertIn((fixed.root, fixed.version), CLIENT.snapshot_blob_bytes())
+        self.assertReason("ALREADY_EXISTS", CLIENT.snapshot, self.top + "/train", "20261230")
+        self.assertReason("INVALID_ARGUMENT", CLIENT.snapshot, self.top, "other", fixed=True, ttl=1)
+        self.assertReason("NOT_PERMITTED", CLIENT.retire_snapshot, fixed)
+        CLIENT.retire_snapshot(fixed, force=True)
+
+    def test_a_local_file_must_have_its_pinned_mtime(self):
+        source = self.local / "source"
+        source.write_bytes(b"old")
+        os.utime(source, ns=(0, 1_000_000_123))
+        CLIENT.put(self.top + "/f", dataclasses.replace(Content.of_location(source.as_uri(), 3), version_id="mtime:1000000123"))
+        self.assertEqual(b"old", self.fs.cat_file(self.root + "/f"))
+        source.write_bytes(b"new")
+        os.utime(source, ns=(0, 2_000_000_000))
+        self.assertReason("CONTENT_CHANGED", self.filesystem().cat_file, self.root + "/f")
 
     def test_a_forked_worker_reads_and_watches(self):
         self.fs.pipe_file(self.root + "/f", b"bytes")

@@ -16,7 +16,7 @@ from nokv.errors import (
     UnknownOutcome,
 )
 from nokv.journal import Change, Consumer, Journal, Source
-from nokv.model import Content, Cursor, Entry, Event, Extent, Identity, Path, Result, Snapshot, Usage
+from nokv.model import Content, Cursor, Entry, Event, Extent, Identity, Path, ResolvedVersion, Result, Snapshot, Usage
 from nokv.sessions import Lock, Session, SessionInfo
 from nokv.steps import Condition, Step, absent, exists, unchanged
 from nokv.trees import Difference, Removed, Restored, Schedule
@@ -27,6 +27,6 @@ __all__ = [
     "Content", "ContentReader", "Cursor", "Difference", "Entry", "Event", "Extent", "Finding", "FsspecBlobStore", "Hold",
     "Identity",
     "Index", "IsADirectory", "Journal", "Lock", "LockHeld", "Mount", "MountBlobStore", "NokvError", "NotADirectory", "NotFound",
-    "Path", "PermissionDenied", "Quota", "Removed", "Restored", "Result", "Schedule", "Session", "SessionInfo", "Snapshot",
-    "Source", "Step", "Storage", "UnknownOutcome", "Usage", "Watch", "absent", "exists", "steps", "unchanged",
+    "Path", "PermissionDenied", "Quota", "Removed", "ResolvedVersion", "Restored", "Result", "Schedule", "Session", "SessionInfo",
+    "Snapshot", "Source", "Step", "Storage", "UnknownOutcome", "Usage", "Watch", "absent", "exists", "steps", "unchanged",
 ]

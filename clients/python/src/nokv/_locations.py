@@ -21,6 +21,7 @@ from nokv.model import Content, Entry, decode
 
 _OBJECT_STORES = ("s3", "s3a", "gs", "gcs", "abfs", "az")
 _ETAG_PREFIX = "etag:"
+_MTIME_PREFIX = "mtime:"
 _S3_ETAG = re.compile(r"[0-9a-f]{32}(-[0-9]+)?")
 _MAX_TRACKED_FILES = 1024
 _MIN_S3FS = (2022, 11)  # As in the extra "s3" of pyproject.toml.
@@ -73,6 +74,9 @@ def _difference(entry: Entry, content: Content, found: _ObjectState) -> str | No
     """Describes how an object differs from its entry, or returns None."""
     if found.size != entry.size:
         return f"it has {found.size} bytes instead of {entry.size}"
+    if found.mtime_ns is not None and content.version_id.startswith(_MTIME_PREFIX):
+        is_pinned = content.version_id == f"{_MTIME_PREFIX}{found.mtime_ns}"
+        return None if is_pinned else "its mtime is not the one at which it was imported"
     if found.mtime_ns is not None:
         return "it was modified after its entry" if found.mtime_ns > max(entry.mtime_ns, entry.ctime_ns) else None
     if _is_versioned(content):

@@ -114,17 +114,9 @@ class NokvFileSystem(AbstractFileSystem):
         client = self._client.with_mount(mount)
         if not at:
             return client, "/" + rest, 0
-        if snapshot.isascii() and snapshot.isdigit() and int(snapshot) > 0:
-            return client, "/" + rest, int(snapshot)
-        # A label means the newest snapshot of its directory.
-        labelled = sorted((found.version, found.root) for found in client.snapshots() if snapshot and found.label == snapshot)
-        versions = set({root: version for version, root in labelled}.values())
-        if not versions:
-            raise NokvError("SNAPSHOT_NOT_FOUND", f"mount {mount} has no snapshot {snapshot!r}")
-        if len(versions) > 1:
-            raise NokvError("INVALID_ARGUMENT",
-                            f"snapshots of several directories are labelled {snapshot!r}; use one of {sorted(versions)}")
-        return client, "/" + rest, versions.pop()
+        if snapshot.isascii() and snapshot.isdigit() and len(snapshot) == 18 and int(snapshot) > 0:
+            return client, "/" + rest, int(snapshot)  # No label can hide a full version number, so it needs no call.
+        return client, "/" + rest, client.resolve_version(snapshot, "/" + rest).version
 
     def _writable(self, path: str) -> tuple[Client, str]:
         client, inner, version = self._split(path)

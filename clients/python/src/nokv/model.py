@@ -213,17 +213,31 @@ class Result:
 class Snapshot:
     """A retained version of the tree below the directory `root`. Pass `version` to reads.
 
-    An `exact` snapshot keeps only its own version. Any other keeps all later versions too.
+    An `exact` snapshot keeps only its own version. Any other keeps all later versions too. Only a `fixed` one has a `path`,
+    which is that of its directory at its version, a `message` and an `author`.
     """
 
     root: int
     version: int
     label: str
     exact: bool = field(default=False, compare=False)
+    fixed: bool = field(default=False, compare=False)
+    path: str | None = field(default=None, compare=False)
+    message: str = field(default="", compare=False)
+    author: str = field(default="", compare=False)
 
     @staticmethod
     def parse(message: pb.SnapshotDetails) -> Snapshot:
-        return Snapshot(message.root_inode, message.read_version, message.label, message.exact)
+        return Snapshot(message.root_inode, message.read_version, message.label, message.exact, message.fixed,
+                        decode(message.path) if message.fixed else None, message.message, message.author)
+
+
+@dataclass(frozen=True)
+class ResolvedVersion:
+    """The version that a label or a number means. `snapshot` is None for a number that is not the version of a snapshot of the path."""
+
+    version: int
+    snapshot: Snapshot | None
 
 
 @dataclass(frozen=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import getpass
 import posixpath
 from collections import deque
 from dataclasses import dataclass
@@ -13,7 +14,7 @@ from nokv._calls import Calls, millis
 from nokv._connection import Repeat
 from nokv.errors import NokvError, NotFound, UnknownOutcome
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
-from nokv.model import Entry, Path, PathLike, Snapshot, decode, encode, enum_name
+from nokv.model import Entry, Path, PathLike, ResolvedVersion, Snapshot, decode, encode, enum_name, path_message
 
 _TRASH_INODE = (1 << 63) - (1 << 24)
 _MISSING_FILES = {"fail": pb.MISSING_FILES_UNSPECIFIED, "skip": pb.MISSING_FILES_SKIP, "recreate": pb.MISSING_FILES_RECREATE}
@@ -65,14 +66,29 @@ class Removed:
     removed_ns: int
 
 
+def _local_user() -> str:
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):  # A container may run with a uid that has no name.
+        return ""
+
+
 class TreeCalls(Calls):
     """A group of the methods of `Client`."""
 
-    def snapshot(self, path: PathLike = "/", label: str = "", *, ttl: float = 0.0, keep_existing: bool = False) -> Snapshot:
+    def snapshot(self, path: PathLike = "/", label: str = "", *, ttl: float = 0.0, keep_existing: bool = False,
+                 fixed: bool = False, message: str = "") -> Snapshot:
         """Retains the current version of a tree until it is retired, or for `ttl` seconds. A lost response is `UnknownOutcome`.
 
-        With `keep_existing`, it returns the directory's newest snapshot of that label if there is one.
+        With `keep_existing`, it returns the directory's newest snapshot of that label if there is one. A `fixed` snapshot has a
+        `message`, its label cannot be reused, and it holds only the blobs below its directory.
         """
+        if ttl if fixed else message:
+            raise NokvError("INVALID_ARGUMENT", "a fixed snapshot does not expire" if fixed else "a message requires fixed=True")
+        if fixed:
+            creation = pb.CreateFixedSnapshotRequest(mount=self.mount, root_inode=self._inode(path), label=label, message=message,
+                                                     author=_local_user(), keep_existing=keep_existing)
+            return Snapshot.parse(self._call("CreateFixedSnapshot", creation, pb.SnapshotDetails, Repeat.NEVER))
         request = pb.SnapshotSubtreeRequest(mount=self.mount, root_inode=self._inode(path), label=label, ttl_ms=millis(ttl),
                                             keep_existing=keep_existing)
         return Snapshot.parse(self._call("SnapshotSubtree", request, pb.SnapshotDetails, Repeat.NEVER))
@@ -81,8 +97,33 @@ class TreeCalls(Calls):
         response = self._call("ListSnapshots", pb.ListSnapshotsRequest(mount=self.mount), pb.ListSnapshotsResponse)
         return [Snapshot.parse(snapshot) for snapshot in response.snapshots]
 
-    def retire_snapshot(self, snapshot: Snapshot) -> None:
-        request = pb.RetireSnapshotSubtreeRequest(mount=self.mount, root_inode=snapshot.root, read_version=snapshot.version)
+    def resolve_version(self, name: str, path: PathLike | None = None) -> ResolvedVersion:
+        """Returns the version that a snapshot label or a version number means for a path, which need not exist."""
+        request = pb.ResolveVersionRequest(mount=self.mount, name=name, path=None if path is None else path_message(path))
+        try:
+            response = self._call("ResolveVersion", request, pb.ResolveVersionResponse)
+        except NokvError as error:
+            if error.reason != "UNSUPPORTED":
+                raise
+            return self._resolve_without_path(name)
+        return ResolvedVersion(response.version, Snapshot.parse(response.snapshot) if response.HasField("snapshot") else None)
+
+    def _resolve_without_path(self, name: str) -> ResolvedVersion:
+        """Resolves a name for a server of release 0.4.0 or earlier, as the clients of those releases do."""
+        if name.isascii() and name.isdigit() and int(name) > 0:
+            return ResolvedVersion(int(name), next((found for found in self.snapshots() if found.version == int(name)), None))
+        newest = {found.root: found for found in sorted(self.snapshots(), key=lambda one: one.version) if name and found.label == name}
+        versions = sorted({found.version for found in newest.values()})
+        if not versions:
+            raise NokvError("SNAPSHOT_NOT_FOUND", f"mount {self.mount} has no snapshot {name!r}")
+        if len(versions) > 1:
+            raise NokvError("INVALID_ARGUMENT", f"snapshots of several directories are labelled {name!r}; use one of {versions}")
+        return ResolvedVersion(versions[0], next(iter(newest.values())))
+
+    def retire_snapshot(self, snapshot: Snapshot, *, force: bool = False) -> None:
+        """Retires a snapshot. A fixed one needs `force`."""
+        request = pb.RetireSnapshotSubtreeRequest(mount=self.mount, root_inode=snapshot.root, read_version=snapshot.version,
+                                                  force=force)
         self._call("RetireSnapshotSubtree", request, pb.SnapshotDetails, Repeat.NEVER)
 
     def narrow_snapshot(self, snapshot: Snapshot) -> None:
@@ -98,6 +139,11 @@ class TreeCalls(Calls):
     def snapshot_space(self) -> dict[tuple[int, int], int]:
         """Estimates the bytes that each snapshot holds, by its root and version."""
         response = self._call("EstimateSnapshotSpace", pb.ListSnapshotsRequest(mount=self.mount), pb.EstimateSnapshotSpaceResponse)
+        return {(found.root_inode, found.read_version): found.held_bytes for found in response.snapshots}
+
+    def snapshot_blob_bytes(self) -> dict[tuple[int, int], int]:
+        """Returns the size of the blobs that each snapshot holds and no file uses any more, by its root and version."""
+        response = self._call("MeasureSnapshotBlobs", pb.ListSnapshotsRequest(mount=self.mount), pb.EstimateSnapshotSpaceResponse)
         return {(found.root_inode, found.read_version): found.held_bytes for found in response.snapshots}
 
     def schedule_snapshots(self, path: PathLike = "/", *, hourly: int = 0, daily: int = 0, weekly: int = 0) -> None:

@@ -345,6 +345,16 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotSubtreeRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDetails.FromString,
                 )
+        self.CreateFixedSnapshot = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/CreateFixedSnapshot',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CreateFixedSnapshotRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDetails.FromString,
+                )
+        self.ResolveVersion = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ResolveVersion',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ResolveVersionRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ResolveVersionResponse.FromString,
+                )
         self.RetireSnapshotSubtree = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/RetireSnapshotSubtree',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RetireSnapshotSubtreeRequest.SerializeToString,
@@ -377,6 +387,11 @@ class FSMetadataStub(object):
                 )
         self.EstimateSnapshotSpace = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/EstimateSnapshotSpace',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSnapshotsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.EstimateSnapshotSpaceResponse.FromString,
+                )
+        self.MeasureSnapshotBlobs = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/MeasureSnapshotBlobs',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSnapshotsRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.EstimateSnapshotSpaceResponse.FromString,
                 )
@@ -997,14 +1012,30 @@ class FSMetadataServicer(object):
 
     def SnapshotSubtree(self, request, context):
         """Creates a snapshot of a subtree: its current version stays readable until the snapshot is retired. The call is not
-        idempotent; sending it twice creates two snapshots. Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        idempotent; sending it twice creates two snapshots. Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED,
+        ALREADY_EXISTS if a fixed snapshot has the label.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CreateFixedSnapshot(self, request, context):
+        """Creates a fixed snapshot, whose label cannot move and which holds only the blobs below its directory. Errors: ALREADY_EXISTS,
+        NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ResolveVersion(self, request, context):
+        """Returns the version that a snapshot label or a version number means for a path. Errors: SNAPSHOT_NOT_FOUND, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RetireSnapshotSubtree(self, request, context):
-        """Retires a snapshot. Errors: SNAPSHOT_NOT_FOUND, MOUNT_NOT_FOUND.
+        """Retires a snapshot. Errors: SNAPSHOT_NOT_FOUND, MOUNT_NOT_FOUND, NOT_PERMITTED for a fixed snapshot without `force`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1047,6 +1078,13 @@ class FSMetadataServicer(object):
 
     def EstimateSnapshotSpace(self, request, context):
         """Estimates the space that each snapshot of a mount holds. Only for superusers. Errors: MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def MeasureSnapshotBlobs(self, request, context):
+        """Returns, as `held_bytes`, the size of the blobs that each snapshot holds and no file uses any more. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1587,6 +1625,16 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotSubtreeRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDetails.SerializeToString,
             ),
+            'CreateFixedSnapshot': grpc.unary_unary_rpc_method_handler(
+                    servicer.CreateFixedSnapshot,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CreateFixedSnapshotRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDetails.SerializeToString,
+            ),
+            'ResolveVersion': grpc.unary_unary_rpc_method_handler(
+                    servicer.ResolveVersion,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ResolveVersionRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ResolveVersionResponse.SerializeToString,
+            ),
             'RetireSnapshotSubtree': grpc.unary_unary_rpc_method_handler(
                     servicer.RetireSnapshotSubtree,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RetireSnapshotSubtreeRequest.FromString,
@@ -1619,6 +1667,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
             ),
             'EstimateSnapshotSpace': grpc.unary_unary_rpc_method_handler(
                     servicer.EstimateSnapshotSpace,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSnapshotsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.EstimateSnapshotSpaceResponse.SerializeToString,
+            ),
+            'MeasureSnapshotBlobs': grpc.unary_unary_rpc_method_handler(
+                    servicer.MeasureSnapshotBlobs,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSnapshotsRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.EstimateSnapshotSpaceResponse.SerializeToString,
             ),
@@ -2876,6 +2929,40 @@ class FSMetadata(object):
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 
     @staticmethod
+    def CreateFixedSnapshot(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/CreateFixedSnapshot',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CreateFixedSnapshotRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDetails.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ResolveVersion(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ResolveVersion',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ResolveVersionRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ResolveVersionResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
     def RetireSnapshotSubtree(request,
             target,
             options=(),
@@ -2989,6 +3076,23 @@ class FSMetadata(object):
             timeout=None,
             metadata=None):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/EstimateSnapshotSpace',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSnapshotsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.EstimateSnapshotSpaceResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def MeasureSnapshotBlobs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/MeasureSnapshotBlobs',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSnapshotsRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.EstimateSnapshotSpaceResponse.FromString,
             options, channel_credentials,

@@ -4,6 +4,7 @@ import io.nokv.content.store.BlobFormat;
 import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
@@ -18,11 +19,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A comparison of a mount's files with its blob store. It changes nothing, and clients may write meanwhile. Used once. */
+/** A comparison of a mount's files with its blob store, or of one snapshot with its blobs and locations. It changes nothing, and clients may write meanwhile. Used once. */
 public final class BlobCheck {
     private static final int PAGE = 1_000;
     /** The number of intact ranges that are cached, so that snapshots and clones do not repeat the reads. */
@@ -30,14 +32,18 @@ public final class BlobCheck {
 
     /** The kinds of findings. */
     public enum Problem {
-        /** A file's blob is not in the store. */
+        /** A file's blob is not in the store, or the object of its location does not exist. */
         MISSING,
         /** A file's blob is truncated or does not match its checksums. */
         DAMAGED,
         /** The database no longer keeps the blobs of a snapshot. */
         UNREADABLE,
         /** The database does not know a blob of the store, and will never release it. */
-        ORPHAN
+        ORPHAN,
+        /** The object of a location is not the one that the file describes. */
+        CHANGED,
+        /** The mount does not allow a location, or the user may not read a file. */
+        FORBIDDEN
     }
 
     /** The tree that a path is relative to: the snapshot's directory, or else {@code root}. */
@@ -63,12 +69,14 @@ public final class BlobCheck {
     private final MountContents contents;
     private final Namespace namespace;
     private final String mount;
-    private final BlobStore store;
     private final boolean readsBytes;
     private final Consumer<Finding> findings;
     /** Extents at offset 0. */
     private final Set<Extent> intact = new LinkedHashSet<>();
+    /** Whether one snapshot is checked, with its locations. */
+    private boolean checksLocations;
     private long files;
+    private long locations;
     private long unverifiedFiles;
     private long blobs;
     private long releasedBlobs;
@@ -78,13 +86,13 @@ public final class BlobCheck {
         this.contents = contents;
         this.namespace = contents.namespace();
         this.mount = contents.mount();
-        this.store = contents.stores().require();
         this.readsBytes = readsBytes;
         this.findings = findings;
     }
 
     /** Checks the files of the mount and its trash, those of its snapshots if requested, and then the blobs of the store. */
     public Summary run(boolean withSnapshots) throws IOException {
+        BlobStore store = contents.stores().require();
         namespace.contents().blobStates(mount, List.of()); // Fails now for a user who cannot see all files.
         if (store.owner() != null) {
             contents.stores().requireOwned(store);
@@ -100,11 +108,23 @@ public final class BlobCheck {
         store.list((blob, bytes) -> {
             batch.add(blob);
             if (batch.size() == PAGE) {
-                findOrphans(batch);
+                findOrphans(store, batch);
             }
         });
-        findOrphans(batch);
+        findOrphans(store, batch);
         return new Summary(files, unverifiedFiles, blobs, releasedBlobs);
+    }
+
+    /** Checks that every file of a tree can be read, whatever the kind of its content. It reads one byte of each location, which verifies the pin. */
+    public Summary runWithLocations(Tree tree) throws IOException {
+        checksLocations = true;
+        checkSnapshot(tree);
+        return new Summary(files, unverifiedFiles, 0, 0);
+    }
+
+    /** Returns the number of files with a location. Only {@link #runWithLocations} checks them. */
+    public long locations() {
+        return locations;
     }
 
     private void checkSnapshot(Tree tree) throws IOException {
@@ -113,7 +133,7 @@ public final class BlobCheck {
         } catch (NamespaceException e) {
             if (e.reason() != Reason.VERSION_TOO_OLD) {
                 throw e;
-            } else if (namespace.snapshots(mount).contains(tree.snapshot)) {
+            } else if (checksLocations || namespace.snapshots(mount).contains(tree.snapshot)) {
                 findings.accept(
                         new Finding(Problem.UNREADABLE, tree, new byte[0], null, String.valueOf(e.getMessage())));
             }
@@ -135,6 +155,9 @@ public final class BlobCheck {
                         checkFile(tree, items.get(i), content);
                     }
                 }
+                if (checksLocations) {
+                    checkOtherKinds(tree, items, pages);
+                }
                 items = items.subList(pages.size(), items.size());
             }
             next = page.next();
@@ -143,7 +166,7 @@ public final class BlobCheck {
 
     private void checkFile(Tree tree, TreePage.Item item, ContentPage first) throws IOException {
         long inode = item.entry().inode();
-        BlobReads reads = new BlobReads(store, inode);
+        locations += first.content().kind() == Content.Kind.LOCATION ? 1 : 0;
         Set<BlobId> reported = new HashSet<>();
         boolean isUnverified = false;
         for (ContentPage page = first; page != null; page = nextPage(tree, inode, page)) {
@@ -151,21 +174,60 @@ public final class BlobCheck {
                 isUnverified |= extent.checksumOffset() == 0;
                 try {
                     if (!reported.contains(extent.blob()) && !intact.contains(extent.at(0))) {
-                        checkExtent(reads, extent.at(0));
+                        checkExtent(inode, extent.at(0));
                     }
                 } catch (MissingBytesException e) {
                     reported.add(extent.blob());
-                    if (isStillNeeded(tree, extent.blob())) {
-                        findings.accept(new Finding(
-                                e.kind() == MissingBytesException.Kind.MISSING ? Problem.MISSING : Problem.DAMAGED,
-                                tree,
-                                item.key(), extent.blob(), e.detail()));
+                    if (checksLocations || isStillNeeded(tree, extent.blob())) {
+                        findings.accept(new Finding(problem(e), tree, item.key(), extent.blob(), e.detail()));
                     }
                 }
             }
         }
         files++;
         unverifiedFiles += isUnverified ? 1 : 0;
+    }
+
+    private static Problem problem(MissingBytesException failure) {
+        return switch (failure.kind()) {
+            case MISSING -> Problem.MISSING;
+            case DAMAGED -> Problem.DAMAGED;
+            case CHANGED -> Problem.CHANGED;
+            case FORBIDDEN -> Problem.FORBIDDEN;
+        };
+    }
+
+    /** Reads the first byte of each file that has no extents. The reads run concurrently, because each may take a request to an object store. */
+    private void checkOtherKinds(Tree tree, List<TreePage.Item> items, List<@Nullable ContentPage> pages)
+            throws IOException {
+        List<Transfer<Optional<Finding>>> checks = new ArrayList<>();
+        for (int i = 0; i < pages.size(); i++) {
+            TreePage.Item item = items.get(i);
+            ContentPage page = pages.get(i);
+            if (page == null) {
+                findings.accept(
+                        new Finding(Problem.FORBIDDEN, tree, item.key(), null, "the user may not read the file"));
+            } else if (page.content().size() > 0 && page.content().kind() != Content.Kind.EXTENTS) {
+                checks.add(new Transfer<>(() -> readFirstByte(tree, item, page)));
+            }
+        }
+        checks.forEach(contents.background().transfers()::execute);
+        try {
+            for (Transfer<Optional<Finding>> check : checks) {
+                check.await().ifPresent(findings);
+            }
+        } finally {
+            checks.forEach(check -> check.cancel(false));
+        }
+    }
+
+    private Optional<Finding> readFirstByte(Tree tree, TreePage.Item item, ContentPage page) throws IOException {
+        try (ContentReader reader = contents.open(item.entry().inode(), 0, 1, page)) {
+            reader.readAllBytes();
+            return Optional.empty();
+        } catch (MissingBytesException e) {
+            return Optional.of(new Finding(problem(e), tree, item.key(), null, e.detail()));
+        }
     }
 
     /** Reads the latest version unless the tree is a snapshot, because the check may take longer than versions are retained. */
@@ -180,7 +242,9 @@ public final class BlobCheck {
         }
     }
 
-    private void checkExtent(BlobReads reads, Extent extent) throws IOException {
+    private void checkExtent(long inode, Extent extent) throws IOException {
+        BlobStore store = contents.stores().require();
+        BlobReads reads = new BlobReads(store, inode);
         if (readsBytes && extent.checksumOffset() > 0) {
             for (long at = 0; at < extent.length();) {
                 at += reads.read(extent.clip(at, at + Math.min(extent.length() - at, reads.maxReadBytes())))
@@ -208,7 +272,7 @@ public final class BlobCheck {
     }
 
     /** The database knows a blob before its first byte is written, and until it has been deleted. */
-    private void findOrphans(List<BlobId> batch) throws IOException {
+    private void findOrphans(BlobStore store, List<BlobId> batch) throws IOException {
         List<BlobState> states = namespace.contents().blobStates(mount, batch);
         for (int i = 0; i < batch.size(); i++) {
             long size = states.get(i) == BlobState.UNKNOWN ? store.size(batch.get(i)) : -1;

@@ -3,6 +3,7 @@ package io.nokv.content;
 import io.nokv.content.MissingBytesException.Kind;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
@@ -21,18 +22,20 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The local file of a location. It must have the size of its entry, be no newer than the entry, and stay unchanged while it is read. Thread-safe. */
+/** The local file of a location. It must have the size of its entry and the pinned mtime, and stay unchanged while it is read. Without a pin, it must be no newer than the entry. Thread-safe. */
 final class FileLocation implements PrefixSource.Reader {
     private final Attributes file;
+    private final Content content;
     private final String location;
     private final List<String> prefixes;
     /** The state at the first read. */
     private @Nullable BasicFileAttributes first;
 
     /** @param prefixes the mount's prefixes, one of which matches the text of the location */
-    FileLocation(Attributes file, String location, List<String> prefixes) {
+    FileLocation(Attributes file, Content content, List<String> prefixes) {
         this.file = file;
-        this.location = location;
+        this.content = content;
+        this.location = content.location();
         this.prefixes = prefixes;
     }
 
@@ -94,11 +97,14 @@ final class FileLocation implements PrefixSource.Reader {
 
     private synchronized void verify(Path real) throws IOException {
         BasicFileAttributes now = Files.readAttributes(real, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        long mtimeNs = now.lastModifiedTime().to(TimeUnit.NANOSECONDS);
         if (!now.isRegularFile()) {
             throw changed("it is not a regular file");
         } else if (now.size() != file.size()) {
             throw changed("it has " + now.size() + " bytes instead of " + file.size());
-        } else if (now.lastModifiedTime().to(TimeUnit.NANOSECONDS) > Math.max(file.mtimeNs(), file.ctimeNs())) {
+        } else if (content.isPinnedToOtherMtime(mtimeNs)) {
+            throw changed("its mtime is not the one at which it was imported");
+        } else if (!content.hasMtimePin() && mtimeNs > Math.max(file.mtimeNs(), file.ctimeNs())) {
             throw changed("it was modified after its entry");
         } else if (first == null) {
             first = now;

@@ -53,7 +53,7 @@ final class Sources {
         Namespace namespace = contents.namespace();
         if (location.startsWith("file:")) {
             return new PrefixSource(content.size(), LOCAL_PIECE_BYTES, new FileLocation(
-                    namespace.getAttr(contents.mount(), inode, version), location, storage.locationPrefixes()));
+                    namespace.getAttr(contents.mount(), inode, version), content, storage.locationPrefixes()));
         } else if (location.startsWith("s3://") || location.startsWith("s3a://")) {
             return new PrefixSource(content.size(), REMOTE_PIECE_BYTES,
                     new S3Location(contents.stores().client(storage),

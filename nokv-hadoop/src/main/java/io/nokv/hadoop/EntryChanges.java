@@ -97,7 +97,8 @@ final class EntryChanges {
         try {
             return namespace.stat(path.mount(), path.target(), path.version(namespace)).entry().attributes().type();
         } catch (NamespaceException e) {
-            if (isMissing(e)) {
+            // A change outside a snapshot's directory fails like one inside it.
+            if (isMissing(e) || e.reason() == Reason.SNAPSHOT_NOT_FOUND) {
                 return null;
             }
             throw e;

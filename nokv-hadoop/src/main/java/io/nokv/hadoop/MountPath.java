@@ -1,11 +1,10 @@
 package io.nokv.hadoop;
 
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.SnapshotInfo;
-import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -62,21 +61,8 @@ record MountPath(Path path, String mount, @Nullable String snapshot, String inMo
         if (snapshot == null) {
             return 0;
         }
-        if (snapshot.matches("[1-9][0-9]{0,18}") && Long.parseUnsignedLong(snapshot) > 0) {
-            return Long.parseLong(snapshot);
-        }
-        List<Long> versions = SnapshotInfo.labelled(namespace.snapshots(mount), snapshot).stream()
-                .map(SnapshotInfo::readVersion).distinct().toList();
-        if (versions.isEmpty()) {
-            throw new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
-                    "mount " + mount + " has no snapshot \"" + snapshot + "\"");
-        }
-        if (versions.size() > 1) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "snapshots of several directories are labelled \"" + snapshot + "\"; use one of the versions "
-                            + versions);
-        }
-        return versions.get(0);
+        long version = LabelResolver.literalVersion(snapshot);
+        return version != 0 ? version : namespace.resolveVersion(mount, snapshot, entry()).version();
     }
 
     /** Returns the mount for a change, and fails if the path cannot be changed. */

@@ -173,7 +173,20 @@ class NokvFileSystemTest {
         write("/set/a", "third");
         assertEquals("second", text("@latest/set/a"));
         namespace.snapshotSubtree(mount, Namespace.ROOT_INODE, "latest");
-        assertFailure("latest", () -> text("@latest/set/a"));
+        assertEquals("second", text("@latest/set/a"));
+    }
+
+    @Test
+    void aLabelAppliesOnlyToThePathsThatItsSnapshotCovers() throws IOException {
+        write("/train/x", "train");
+        write("/val/x", "draft");
+        namespace.createFixedSnapshot(mount, attributes("/train").inode(), "20261230", "", "", false);
+        write("/val/x", "finished");
+        assertFailure("SNAPSHOT_NOT_FOUND", () -> text("@20261230/val/x"));
+        namespace.snapshotSubtree(mount, attributes("/val").inode(), "20261230");
+        assertEquals("finished", text("@20261230/val/x"));
+        assertEquals("train", text("@20261230/train/x"));
+        assertFalse(files.exists(path("@20261230/val/_spark_metadata")));
     }
 
     @Test

@@ -102,7 +102,8 @@ class NamespaceCommandsTest {
         assertEquals(quota, json("quota", "get", "/a").get(0));
         JsonNode snapshot = json("snapshot", "create", "/a", "--label", "first").get(0);
         assertEquals("first", snapshot.get("label").asText());
-        assertEquals(snapshot.<ObjectNode>deepCopy().put("keeps_history", false).put("held_bytes", 0),
+        assertEquals(snapshot.<ObjectNode>deepCopy().put("keeps_history", false).put("held_bytes", 0)
+                .put("held_blob_bytes", 0).put("fixed", false).putNull("path").putNull("author").putNull("message"),
                 json("snapshot", "list").get(0));
         String version = snapshot.get("read_version").asText();
         assertEquals(version, snapshot.get("read_version_text").textValue());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param location empty unless the kind is LOCATION
  * @param data empty unless the kind is INLINE; not copied
  * @param checksum text that NoKV does not interpret; empty if there is none
- * @param versionId the version of the location's object; empty if its bucket has no versions
+ * @param versionId the version of the location's object; empty if its bucket has no versions. For a local file, see {@link #withMtimePin}
  * @param etag the ETag of the location's object, without quotes; empty if it is unknown
  */
 @SuppressWarnings("ArrayRecordComponent") // Compared by its elements below.
@@ -26,6 +26,7 @@ public record Content(Kind kind, long size, List<Extent> extents, String locatio
     /** The limit on the extents of one change or one page. A file can have any number. */
     public static final int MAX_EXTENTS = 10_000;
 
+    private static final String MTIME_PREFIX = "mtime:";
     private static final byte[] NO_DATA = {};
 
     /** The kinds of content. */
@@ -76,6 +77,21 @@ public record Content(Kind kind, long size, List<Extent> extents, String locatio
     /** Returns this location, pinned to one state of its object. Either value may be empty. */
     public Content withPin(String newVersionId, String newEtag) {
         return new Content(kind, size, extents, location, data, checksum, newVersionId, newEtag);
+    }
+
+    /** Returns this {@code file:} location, pinned to the file's modification time. The version id is then "mtime:" and the nanoseconds since 1970. */
+    public Content withMtimePin(long mtimeNs) {
+        return withPin(MTIME_PREFIX + mtimeNs, etag);
+    }
+
+    /** Returns whether this is a {@code file:} location that is pinned to a modification time. */
+    public boolean hasMtimePin() {
+        return location.startsWith("file:") && versionId.startsWith(MTIME_PREFIX);
+    }
+
+    /** Returns whether this is pinned to another modification time than the given one. */
+    public boolean isPinnedToOtherMtime(long mtimeNs) {
+        return hasMtimePin() && !versionId.equals(MTIME_PREFIX + mtimeNs);
     }
 
     public boolean isPinned() {

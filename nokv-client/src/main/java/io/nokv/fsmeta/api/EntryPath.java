@@ -2,6 +2,7 @@ package io.nokv.fsmeta.api;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,18 @@ public record EntryPath(long start, byte[] bytes, Symlinks symlinks) {
 
     public EntryPath with(Symlinks followed) {
         return new EntryPath(start, bytes, followed);
+    }
+
+    /** Returns whether {@code top} has the same start, and its components are the first components of this path. Symlinks are not resolved. */
+    public boolean startsWith(EntryPath top) {
+        List<String> own = components();
+        List<String> first = top.components();
+        return start == top.start && own.size() >= first.size() && own.subList(0, first.size()).equals(first);
+    }
+
+    private List<String> components() {
+        return Arrays.stream(new String(bytes, StandardCharsets.ISO_8859_1).split("/")).filter(name -> !name.isEmpty())
+                .toList();
     }
 
     public boolean endsInSlash() {

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The namespace, as an embedded program and the gRPC client both have it. Thread-safe. Everything refused or failed is a
@@ -340,8 +341,36 @@ public interface Namespace extends AutoCloseable {
         return snapshotSubtree(mount, rootInode, label);
     }
 
-    /** SNAPSHOT_NOT_FOUND. */
+    /**
+     * Creates a fixed snapshot. Until it is retired, no other snapshot of the directory, an ancestor or a descendant can take its label. It holds only
+     * the blobs of the files below the directory.
+     *
+     * @param author recorded only if the call has no authenticated user
+     * @param keepExisting whether to return the directory's fixed snapshot with this label, if there is one
+     * @throws NamespaceException ALREADY_EXISTS if a snapshot of the directory, an ancestor or a descendant has the label
+     */
+    default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
+            boolean keepExisting) {
+        throw NamespaceException.notImplemented(this, "createFixedSnapshot");
+    }
+
+    /**
+     * Returns the version that a snapshot label or a version number means for a path, by the rule of {@link LabelResolver}.
+     *
+     * @param path need not exist. If it is null, the label must be unique in the mount
+     * @throws NamespaceException SNAPSHOT_NOT_FOUND; INVALID_ARGUMENT if the label is ambiguous
+     */
+    default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
+        return new LabelResolver(this, this, mount).resolve(snapshots(mount), name, path);
+    }
+
+    /** Retires a snapshot. Fails with SNAPSHOT_NOT_FOUND, or with NOT_PERMITTED if it is fixed. */
     SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion);
+
+    /** Retires a snapshot. With {@code force}, it may be a fixed one. */
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion, boolean force) {
+        return retireSnapshot(mount, rootInode, readVersion);
+    }
 
     List<SnapshotInfo> snapshots(String mount);
 

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.api;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A published version of a subtree: reads at {@code readVersion} give the same answers until it is retired.
@@ -10,11 +11,28 @@ import java.util.TreeMap;
  * @param owner the id of the user who published it, or {@link Principals#NO_ID}; it is not sent to clients
  * @param expiresAtMillis when it is retired automatically; 0 for never
  * @param keepsHistory whether all later versions stay readable too; see {@link SnapshotRetention}
+ * @param fixed null unless it is a {@linkplain Namespace#createFixedSnapshot fixed} snapshot
  */
 public record SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis,
-        long owner, long expiresAtMillis, boolean keepsHistory) {
+        long owner, long expiresAtMillis, boolean keepsHistory, @Nullable Fixed fixed) {
+    /**
+     * The properties that only a fixed snapshot has.
+     *
+     * @param path the absolute path of its directory at its version
+     */
+    public record Fixed(EntryPath path, String message, String author) {
+        public static final int MAX_MESSAGE_BYTES = 4_096;
+        public static final int MAX_AUTHOR_BYTES = 255;
+    }
+
     /** The longest lifetime of a snapshot that expires: 100 years. */
     public static final long MAX_TTL_MILLIS = 36_525L * 86_400_000;
+
+    /** Creates a snapshot that is not fixed. */
+    public SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis, long owner,
+            long expiresAtMillis, boolean keepsHistory) {
+        this(mount, rootInode, readVersion, label, createdAtMillis, owner, expiresAtMillis, keepsHistory, null);
+    }
 
     /** Creates a snapshot that does not expire. */
     public SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis, long owner,
@@ -30,6 +48,10 @@ public record SnapshotInfo(String mount, long rootInode, long readVersion, Strin
     /** Creates a snapshot without an owner. */
     public SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis) {
         this(mount, rootInode, readVersion, label, createdAtMillis, Principals.NO_ID);
+    }
+
+    public boolean isFixed() {
+        return fixed != null;
     }
 
     /** Returns the snapshots that a label means: the newest one of each directory that has the label. The empty label means none. */

@@ -8,7 +8,7 @@ import java.util.List;
  */
 public interface SnapshotRetention {
     /**
-     * The estimated space that a snapshot holds.
+     * The space that a snapshot holds. {@link #measureBlobs} gives {@code bytes} another meaning.
      *
      * @param bytes the stored size of the replaced and deleted rows that it keeps, in all mounts and on one replica. A row that several snapshots keep is
      *        divided equally among them. File contents are not included
@@ -30,4 +30,13 @@ public interface SnapshotRetention {
 
     /** Estimates the space of a mount's snapshots from a sample of the store. Only for superusers. */
     List<Space> estimateSpace(String mount);
+
+    /**
+     * Returns the size of the blobs that each snapshot holds and that no file uses any more. A blob counts in full for every snapshot that holds it.
+     * A user who sees only a part of the mount gets only fixed snapshots. The call reads a row for each such blob.
+     */
+    default List<Space> measureBlobs(String mount) {
+        throw new NamespaceException(Reason.UNSUPPORTED,
+                "this type of namespace cannot measure the blobs of snapshots");
+    }
 }

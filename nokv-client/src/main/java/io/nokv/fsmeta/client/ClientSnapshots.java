@@ -1,17 +1,25 @@
 package io.nokv.fsmeta.client;
 
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireDifferences;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
+import io.nokv.proto.fsmeta.v1.ResolveVersionRequest;
+import io.nokv.proto.fsmeta.v1.ResolveVersionResponse;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeResponse;
 import io.nokv.proto.fsmeta.v1.RetireSnapshotSubtreeRequest;
@@ -20,6 +28,7 @@ import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The calls that keep, compare and restore versions of a tree of a {@link NamespaceClient}. */
 public sealed interface ClientSnapshots extends Namespace permits NamespaceClient {
@@ -59,10 +68,43 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
     }
 
     @Override
+    default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
+            boolean keepExisting) {
+        return WireValues.snapshot(connection().call(Rpc.CREATE_FIXED_SNAPSHOT,
+                CreateFixedSnapshotRequest.newBuilder().setMount(mount).setRootInode(rootInode).setLabel(label)
+                        .setMessage(message).setAuthor(author).setKeepExisting(keepExisting).build()));
+    }
+
+    /** Applies the rule in the client if the server is of release 0.4.0 or earlier. */
+    @Override
+    default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
+        ResolveVersionRequest.Builder request = ResolveVersionRequest.newBuilder().setMount(mount).setName(name);
+        if (path != null) {
+            request.setPath(WirePaths.path(path));
+        }
+        try {
+            ResolveVersionResponse response = connection().call(Rpc.RESOLVE_VERSION, request.build());
+            return new ResolvedVersion(response.getVersion(),
+                    response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null);
+        } catch (NamespaceException e) {
+            // In a pipeline, an unknown call is an invalid argument. If the name is ambiguous instead, the rule fails again below.
+            if (e.reason() != Reason.UNSUPPORTED && e.reason() != Reason.INVALID_ARGUMENT) {
+                throw e;
+            }
+            return Namespace.super.resolveVersion(mount, name, path);
+        }
+    }
+
+    @Override
     default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+        return retireSnapshot(mount, rootInode, readVersion, false);
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion, boolean force) {
         return WireValues
                 .snapshot(connection().call(Rpc.RETIRE_SNAPSHOT_SUBTREE, RetireSnapshotSubtreeRequest.newBuilder()
-                        .setMount(mount).setRootInode(rootInode).setReadVersion(readVersion).build()));
+                        .setMount(mount).setRootInode(rootInode).setReadVersion(readVersion).setForce(force).build()));
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The {@link SnapshotRetention} for one user. The history of a snapshot is that of all mounts, so only a superuser may measure or drop it. */
 record GuardedRetention(LocalNamespace all, Rights rights) implements SnapshotRetention {
@@ -31,5 +33,21 @@ record GuardedRetention(LocalNamespace all, Rights rights) implements SnapshotRe
         rights.requireRead(mount);
         rights.requireAdministrator("estimate the space of snapshots");
         return all.retention().estimateSpace(mount);
+    }
+
+    /** Hides ordinary snapshots from a user who sees only a part of the mount, because they hold the blobs of all of it. */
+    @Override
+    public List<Space> measureBlobs(String mount) {
+        if (rights.requireRead(mount) == null) {
+            return all.retention().measureBlobs(mount);
+        }
+        Set<List<Long>> visible = new CallGuard(all, rights)
+                .read(mount, 0, () -> all.snapshots(mount), SubtreeView::snapshots).stream()
+                .filter(SnapshotInfo::isFixed)
+                .map(one -> List.of(one.rootInode(), one.readVersion())).collect(Collectors.toSet());
+        return visible.isEmpty()
+                ? List.of()
+                : all.retention().measureBlobs(mount).stream()
+                        .filter(space -> visible.contains(List.of(space.rootInode(), space.readVersion()))).toList();
     }
 }

@@ -1,15 +1,20 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The calls that keep, compare and restore versions of a tree of a {@link GuardedNamespace}. */
 interface GuardedSnapshots extends GuardedCalls {
@@ -52,19 +57,57 @@ interface GuardedSnapshots extends GuardedCalls {
     }
 
     @Override
-    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+    default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
+            boolean keepExisting) {
         guard().requireWrite(mount, rootInode);
+        return guard().change(List.of(mount),
+                () -> all().createFixedSnapshot(mount, rootInode, label, message, author, keepExisting));
+    }
+
+    /** Also uses the snapshots of the directories above the user's grants, because they contain those directories. */
+    @Override
+    default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
+        return guard().read(mount, 0, () -> all().resolveVersion(mount, name, path), part -> {
+            List<SnapshotInfo> named = all().snapshots(mount).stream()
+                    .filter(one -> one.label().equals(name) || name.endsWith(Long.toString(one.readVersion())))
+                    .toList();
+            List<SnapshotInfo> usable = new ArrayList<>(named.stream().filter(part::shows).toList());
+            if (path != null || usable.isEmpty()) {
+                named.stream().filter(one -> !part.shows(one) && part.isAboveGrant(one.rootInode()))
+                        .map(GuardedSnapshots::withoutMessage).forEach(usable::add);
+            }
+            return new LabelResolver(this, all(), mount).resolve(usable, name, path);
+        });
+    }
+
+    private static SnapshotInfo withoutMessage(SnapshotInfo one) {
+        SnapshotInfo.Fixed fixed = one.fixed();
+        return fixed == null
+                ? one
+                : new SnapshotInfo(one.mount(), one.rootInode(), one.readVersion(), one.label(), one.createdAtMillis(),
+                        one.owner(), 0, false, new SnapshotInfo.Fixed(fixed.path(), "", ""));
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+        return retireSnapshot(mount, rootInode, readVersion, false);
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion, boolean force) {
+        rights().requireRead(mount);
         if (!rights().isUnrestricted()) {
             try (NamespaceView view = CallGuard.latest(all())) {
-                for (SnapshotInfo snapshot : view.snapshots(mount)) {
-                    if (snapshot.rootInode() == rootInode && snapshot.readVersion() == readVersion
-                            && snapshot.owner() != Principals.NO_ID && !rights().owns(snapshot.owner())) {
-                        throw rights().notOwner("the snapshot of " + rootInode + " at version " + readVersion);
-                    }
+                SnapshotInfo snapshot = view.snapshots(mount).stream()
+                        .filter(one -> one.rootInode() == rootInode && one.readVersion() == readVersion).findAny()
+                        .orElse(null);
+                guard().requireWrite(mount, snapshot == null ? rootInode : SnapshotPlace.governing(view, snapshot));
+                if (snapshot != null && snapshot.owner() != Principals.NO_ID && !rights().owns(snapshot.owner())) {
+                    throw rights().notOwner("the snapshot of " + rootInode + " at version " + readVersion);
                 }
             }
         }
-        return guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion));
+        return guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion, force));
     }
 
     @Override

@@ -544,7 +544,17 @@ final class SubtreeView {
     }
 
     List<SnapshotInfo> snapshots() {
-        return all.snapshots(mount).stream().filter(snapshot -> has(snapshot.rootInode())).toList();
+        return all.snapshots(mount).stream().filter(this::shows).toList();
+    }
+
+    /** Returns whether a snapshot is listed. A fixed one also is if the user sees the directory that has replaced its own. */
+    boolean shows(SnapshotInfo snapshot) {
+        SnapshotInfo.Fixed fixed = snapshot.fixed();
+        return has(snapshot.rootInode()) || (fixed != null && lists(SnapshotPlace.atPath(all, mount, fixed)));
+    }
+
+    boolean isAboveGrant(long directory) {
+        return ancestors().contains(directory);
     }
 
     boolean isOwnSession(long id) {

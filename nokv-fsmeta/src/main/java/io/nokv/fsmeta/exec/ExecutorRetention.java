@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
+import io.nokv.fsmeta.exec.content.HeldBlobSizes;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.snapshot.SnapshotSpace;
@@ -28,5 +29,11 @@ record ExecutorRetention(NamespaceParts parts, ViewTable.Gate reading,
     @Override
     public List<Space> estimateSpace(String mount) {
         return reading.pass(() -> SnapshotSpace.estimate(parts.runner, parts.mounts, mount));
+    }
+
+    @Override
+    public List<Space> measureBlobs(String mount) {
+        return reading.pass(() -> HeldBlobSizes.measure(parts.runner, parts.horizons,
+                parts.mounts.number(parts.runner.latest(), mount)));
     }
 }

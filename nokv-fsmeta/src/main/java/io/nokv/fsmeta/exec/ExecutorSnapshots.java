@@ -40,7 +40,19 @@ interface ExecutorSnapshots extends ExecutorCalls {
 
     @Override
     default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
-        return gate().change(() -> parts().snapshots.retire(mount, rootInode, readVersion));
+        return retireSnapshot(mount, rootInode, readVersion, false);
+    }
+
+    @Override
+    default SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion, boolean force) {
+        return gate().change(() -> parts().snapshots.retire(mount, rootInode, readVersion, force));
+    }
+
+    @Override
+    default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
+            boolean keepExisting) {
+        return gate().change(() -> parts().snapshots.publishFixed(parts().horizons, mount, rootInode, label, message,
+                author, keepExisting));
     }
 
     @Override

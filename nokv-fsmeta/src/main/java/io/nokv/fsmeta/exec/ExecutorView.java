@@ -330,7 +330,8 @@ class ExecutorView implements NamespaceView {
     @Override
     public final Rows<FileExtent> scanExtents(String mount, long from, long to) {
         return call(() -> {
-            sources.horizons().requireKept(reads(mount));
+            // A join with the files of a fixed snapshot may scan the extents of the whole mount.
+            sources.horizons().requirePartlyKept(reads(mount));
             return ContentScan.extents(reads(mount), from, to);
         });
     }

@@ -54,6 +54,7 @@ final class RemovedTreeRestore {
                             request.version())) {
                 return restore.run();
             }
+            parts.horizons.requireKept(reads, request.directory());
             Entry place = reads.entryOf(request.directory());
             return root == Inodes.TRASH
                     ? fromTrash(place, restore)

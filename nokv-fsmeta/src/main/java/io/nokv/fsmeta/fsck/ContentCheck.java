@@ -3,6 +3,7 @@ package io.nokv.fsmeta.fsck;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.exec.content.StoredContent;
+import io.nokv.fsmeta.record.BlobHoldersRecord;
 import io.nokv.fsmeta.record.BlobOwnerRecord;
 import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKey;
@@ -54,6 +55,14 @@ final class ContentCheck {
             case ContentKey.Blob row -> {
                 long references = BlobRecord.decode(value).references();
                 context.result.blobs.add(REFERENCES, -references, -references * row.blob().high());
+            }
+            case ContentKey.BlobHolders row -> {
+                BlobHoldersRecord.decode(value);
+                context.lookUp(ContentKeys.blob(mount, row.blob()), blob -> {
+                    if (blob == null) {
+                        finding(0, "blob " + row.blob() + " has been released, but its holders are still stored");
+                    }
+                });
             }
             case ContentKey.Drop row -> {
                 requireAnchor(row.anchor());

@@ -3,9 +3,12 @@ package io.nokv.fsmeta.grpc;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireSources;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -13,6 +16,7 @@ import io.nokv.proto.fsmeta.v1.AuthorityInfo;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
 import io.nokv.proto.fsmeta.v1.ChangeSourceRequest;
 import io.nokv.proto.fsmeta.v1.ConfigureSnapshotsRequest;
+import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.EstimateSnapshotSpaceResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
@@ -32,6 +36,8 @@ import io.nokv.proto.fsmeta.v1.NarrowSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.PurgeMountRequest;
 import io.nokv.proto.fsmeta.v1.QuotaInfo;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
+import io.nokv.proto.fsmeta.v1.ResolveVersionRequest;
+import io.nokv.proto.fsmeta.v1.ResolveVersionResponse;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
 import io.nokv.proto.fsmeta.v1.RetireSnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
@@ -41,6 +47,7 @@ import io.nokv.proto.fsmeta.v1.SnapshotScheduleInfo;
 import io.nokv.proto.fsmeta.v1.SnapshotSettings;
 import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SourceInfo;
+import java.util.List;
 
 /** Mounts, quotas and snapshots. */
 final class AdminCalls {
@@ -65,6 +72,9 @@ final class AdminCalls {
         binder.bind(Rpc.LIST_QUOTAS, this::quotas);
         binder.bind(Rpc.SNAPSHOT_SUBTREE, this::snapshot);
         binder.bind(Rpc.RETIRE_SNAPSHOT_SUBTREE, this::retireSnapshot);
+        binder.bind(Rpc.CREATE_FIXED_SNAPSHOT, this::createFixedSnapshot);
+        binder.bind(Rpc.RESOLVE_VERSION, this::resolveVersion);
+        binder.bind(Rpc.MEASURE_SNAPSHOT_BLOBS, this::measureSnapshotBlobs);
         binder.bind(Rpc.LIST_SNAPSHOTS, this::snapshots);
         binder.bind(Rpc.NARROW_SNAPSHOT, this::narrowSnapshot);
         binder.bind(Rpc.CONFIGURE_SNAPSHOTS, this::configureSnapshots);
@@ -146,15 +156,36 @@ final class AdminCalls {
     }
 
     EstimateSnapshotSpaceResponse estimateSnapshotSpace(ListSnapshotsRequest q) {
+        return space(namespace.retention().estimateSpace(WireRequests.mount(q.getMount())));
+    }
+
+    EstimateSnapshotSpaceResponse measureSnapshotBlobs(ListSnapshotsRequest q) {
+        return space(namespace.retention().measureBlobs(WireRequests.mount(q.getMount())));
+    }
+
+    private static EstimateSnapshotSpaceResponse space(List<SnapshotRetention.Space> spaces) {
         EstimateSnapshotSpaceResponse.Builder out = EstimateSnapshotSpaceResponse.newBuilder();
-        namespace.retention().estimateSpace(WireRequests.mount(q.getMount())).forEach(space -> out.addSnapshotsBuilder()
-                .setRootInode(space.rootInode()).setReadVersion(space.readVersion()).setHeldBytes(space.bytes()));
+        spaces.forEach(space -> out.addSnapshotsBuilder().setRootInode(space.rootInode())
+                .setReadVersion(space.readVersion()).setHeldBytes(space.bytes()));
         return out.build();
     }
 
+    SnapshotDetails createFixedSnapshot(CreateFixedSnapshotRequest q) {
+        return WireValues.snapshot(namespace.createFixedSnapshot(WireRequests.mount(q.getMount()), q.getRootInode(),
+                q.getLabel(), q.getMessage(), q.getAuthor(), q.getKeepExisting()));
+    }
+
+    ResolveVersionResponse resolveVersion(ResolveVersionRequest q) {
+        ResolvedVersion resolved = namespace.resolveVersion(WireRequests.mount(q.getMount()), q.getName(),
+                q.hasPath() ? WirePaths.path(q.getPath()) : null);
+        ResolveVersionResponse.Builder out = ResolveVersionResponse.newBuilder().setVersion(resolved.version());
+        SnapshotInfo snapshot = resolved.snapshot();
+        return (snapshot == null ? out : out.setSnapshot(WireValues.snapshot(snapshot))).build();
+    }
+
     SnapshotDetails retireSnapshot(RetireSnapshotSubtreeRequest q) {
-        return WireValues.snapshot(
-                namespace.retireSnapshot(WireRequests.mount(q.getMount()), q.getRootInode(), q.getReadVersion()));
+        return WireValues.snapshot(namespace.retireSnapshot(WireRequests.mount(q.getMount()), q.getRootInode(),
+                q.getReadVersion(), q.getForce()));
     }
 
     ListSnapshotsResponse snapshots(ListSnapshotsRequest q) {

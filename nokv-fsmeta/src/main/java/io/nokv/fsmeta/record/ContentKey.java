@@ -12,6 +12,8 @@ public sealed interface ContentKey extends RowKey {
 
     record Blob(long mount, BlobId blob) implements ContentKey {}
 
+    record BlobHolders(long mount, BlobId blob) implements ContentKey {}
+
     record Upload(long mount, long anchor, long expiresAtMillis, BlobId blob) implements ContentKey {}
 
     record Drop(long mount, long anchor, long readVersion, long unique) implements ContentKey {}
@@ -38,7 +40,14 @@ public sealed interface ContentKey extends RowKey {
             case CONTENT -> new Head(mount, Inodes.of(group, in.orderedUnsigned()));
             case EXTENT ->
                 new ListedExtent(mount, Inodes.of(group, in.orderedUnsigned()), in.u64(), in.orderedUnsigned());
-            case BLOB -> new Blob(mount, ExtentRecord.readBlob(in));
+            case BLOB -> {
+                BlobId blob = ExtentRecord.readBlob(in);
+                if (in.remaining() == 0) {
+                    yield new Blob(mount, blob);
+                }
+                in.varint(0);
+                yield new BlobHolders(mount, blob);
+            }
             case UPLOAD -> new Upload(mount, group, in.orderedUnsigned(), ExtentRecord.readBlob(in));
             case DROP -> new Drop(mount, group, in.orderedUnsigned(), in.u64());
             case PINNED_BLOB -> new Pinned(mount, in.orderedUnsigned(), ExtentRecord.readBlob(in));
@@ -58,6 +67,7 @@ public sealed interface ContentKey extends RowKey {
             case Head k -> ContentKeys.content(k.mount, k.inode);
             case ListedExtent k -> ContentKeys.extent(k.mount, k.inode, k.list, k.end);
             case Blob k -> ContentKeys.blob(k.mount, k.blob);
+            case BlobHolders k -> ContentKeys.blobHolders(k.mount, k.blob);
             case Upload k -> ContentKeys.upload(k.mount, k.anchor, k.expiresAtMillis, k.blob);
             case Drop k -> ContentKeys.drop(k.mount, k.anchor, k.readVersion, k.unique);
             case Pinned k -> ContentKeys.pinned(k.mount, k.version, k.blob);

@@ -30,6 +30,10 @@ public final class ContentKeys {
         return Keys.start(mount, blob.low() & GROUP_MASK, RowKind.BLOB).raw(blob.bytes()).toBytes();
     }
 
+    public static byte[] blobHolders(long mount, BlobId blob) {
+        return Bytes.concat(blob(mount, blob), new byte[]{0});
+    }
+
     /** Returns the first key of the uploads that expire at {@code millis}. */
     public static byte[] uploads(long mount, long anchor, long millis) {
         return Keys.start(mount, anchor, RowKind.UPLOAD).orderedUnsigned(millis).toBytes();

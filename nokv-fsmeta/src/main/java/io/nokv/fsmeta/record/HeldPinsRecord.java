@@ -34,8 +34,8 @@ public record HeldPinsRecord(SortedMap<Long, Long> lastSeen) {
         return new HeldPinsRecord(next);
     }
 
-    private static boolean isHeld(long version, long seen, NavigableSet<Long> begunVersions) {
-        Long first = begunVersions.ceiling(version);
+    private static boolean isHeld(long pin, long seen, NavigableSet<Long> begunVersions) {
+        Long first = begunVersions.ceiling(HorizonRecord.versionOf(pin));
         return first != null && first <= seen;
     }
 }

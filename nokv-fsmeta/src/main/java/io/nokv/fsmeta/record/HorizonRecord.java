@@ -5,15 +5,40 @@ import io.nokv.base.codec.ByteWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 
 /**
  * The versions of a mount whose blobs are kept: all from {@code horizon} on, and the pinned ones below it. A mount has this row from its first upload on.
  *
  * @param pinned ascending. From format 4 on, they are stored as rows of their own
+ * @param trees the versions of which only the blobs below one directory are needed, with that directory or {@link #WHOLE_MOUNT}. They are stored as
+ *        rows of their own, and can also be at or above the horizon
  */
-public record HorizonRecord(long horizon, List<Long> pinned) {
+public record HorizonRecord(long horizon, List<Long> pinned, NavigableMap<Long, Long> trees) {
+    /** The directory of a version at which several unrelated trees are pinned. Such a version is pinned as a whole. */
+    public static final long WHOLE_MOUNT = 0;
+    /** Above all versions. */
+    private static final long FIRST_TREE_PIN = 1L << 61;
     public static final HorizonRecord FIRST = new HorizonRecord(0, List.of());
 
+    public HorizonRecord(long horizon, List<Long> pinned) {
+        this(horizon, pinned, Collections.emptyNavigableMap());
+    }
+
+    /** Returns the <i>pin</i> that stands for one tree at a version. The pin of all blobs of a version is the version itself. */
+    public static long treePin(long version) {
+        return FIRST_TREE_PIN + version;
+    }
+
+    public static boolean isTreePin(long pin) {
+        return pin >= FIRST_TREE_PIN;
+    }
+
+    public static long versionOf(long pin) {
+        return isTreePin(pin) ? pin - FIRST_TREE_PIN : pin;
+    }
+
+    /** Returns whether all blobs of a version are kept. */
     public boolean keeps(long version) {
         return version >= horizon || Collections.binarySearch(pinned, version) >= 0;
     }

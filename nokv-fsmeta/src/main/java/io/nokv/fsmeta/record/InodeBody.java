@@ -51,6 +51,11 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
                 hasContent);
     }
 
+    public InodeBody withContent(boolean has) {
+        return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, hasXattrs,
+                has);
+    }
+
     void write(ByteWriter out) {
         out.u8(type.code() | (rdev == 0 ? 0 : RDEV) | (hasXattrs ? XATTRS : 0) | (hasContent ? CONTENT : 0));
         out.varint(mode).varint(Integer.toUnsignedLong(uid)).varint(Integer.toUnsignedLong(gid)).varint(size);

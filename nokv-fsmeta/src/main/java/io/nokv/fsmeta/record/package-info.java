@@ -29,6 +29,7 @@
  *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
  *   the versions whose blobs are kept      n    h                       {@link io.nokv.fsmeta.record.HorizonRecord}
  *   a pinned version below the horizon     n    h   version             the number 0
+ *   a version with one pinned tree         n    h   2^61 + version      its directory, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.BlobOwnerRecord}
  *   a snapshot schedule                    n    s   inode               {@link io.nokv.fsmeta.record.SnapshotScheduleRecord}
  *   a snapshot that it has taken           n    s   inode version       its time, as a {@link io.nokv.fsmeta.record.NumberRecord}
@@ -57,6 +58,7 @@
  *   content of a file                      g    c   seq                 {@link io.nokv.fsmeta.record.ContentRecord}
  *   extent of a file with many             g    C   seq list end        {@link io.nokv.fsmeta.record.ExtentRecord}
  *   a blob whose id names this group       g    b   id                  {@link io.nokv.fsmeta.record.BlobRecord}
+ *   its size, and the trees that need it   g    b   id 0                {@link io.nokv.fsmeta.record.BlobHoldersRecord}
  *   upload by expiry (also group 0)        g    u   millis id           empty body
  *   removed references (also group 0)      g    d   version random      {@link io.nokv.fsmeta.record.DropRecord}
  *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.DentryRecord}

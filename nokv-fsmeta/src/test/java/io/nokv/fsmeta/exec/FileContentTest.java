@@ -30,6 +30,7 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.testing.Tier;
 import java.util.Arrays;
@@ -326,5 +327,32 @@ class FileContentTest {
         t.fs.unlink(directory, "f");
         t.fs.unlink(t.inodeOf("/copy"), "f");
         assertEquals(Set.of(a, b), t.expire());
+    }
+
+    @Test
+    void changingTheBytesOfAnImportedFileRemovesItsEtagAttribute() {
+        try (ContentFixture t = new ContentFixture()) {
+            XattrName etag = XattrName.of("user.etag");
+            t.fs.namespace().createIndex(MOUNT, "etags", etag);
+            Content imported = Content.ofLocation(10, "s3://b/k").withChecksum("e1").withPin("", "e1");
+            Content written = Content.ofExtents(10, List.of(new Extent(0, 10, t.upload(), 0)));
+            List<Long> files = IntStream.range(0, 6).mapToObj(i -> t.file(ROOT, "f" + i, imported)).toList();
+            files.forEach(file -> t.fs
+                    .apply(new Mutation.SetXattr(MOUNT, file, etag, new byte[]{'e', '1'}, Mutation.XattrMode.ANY)));
+
+            t.change(files.get(0), new ContentChange.Replace(written));
+            t.fs.resize(files.get(1), 0);
+            t.change(files.get(2), new ContentChange.Replace(written.withChecksum("e1")));
+            t.change(files.get(2), new ContentChange.Punch(0, 1));
+            // The bytes stay, or the writer supplies the new attribute.
+            t.change(files.get(3), new ContentChange.Replace(written.withChecksum("e1")));
+            t.change(files.get(4),
+                    new ContentChange.Replace(Content.ofLocation(10, "s3://moved/k").withChecksum("e1")));
+            t.fs.namespace().transact(List.of(
+                    new Mutation.SetXattr(MOUNT, files.get(5), etag, new byte[]{'e', '2'}, Mutation.XattrMode.ANY),
+                    new Mutation.WriteContent(MOUNT, files.get(5), new ContentChange.Replace(written))), null);
+            assertEquals(List.of(0, 0, 0, 1, 1, 1),
+                    files.stream().map(file -> t.fs.namespace().listXattrs(MOUNT, file, 0).size()).toList());
+        }
     }
 }

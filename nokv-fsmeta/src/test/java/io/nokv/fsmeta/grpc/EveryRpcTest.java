@@ -57,6 +57,7 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
@@ -86,7 +87,6 @@ import io.nokv.proto.fsmeta.v1.SymlinkRequest;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeResponse;
 import io.nokv.testing.Tier;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,9 +95,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.DynamicTest;
@@ -383,8 +381,21 @@ class EveryRpcTest {
         SnapshotInfo snapshot = new SnapshotInfo(MOUNT, ROOT, 55, "before \u00e4", 66);
         all.add(scenario(Rpc.SNAPSHOT_SUBTREE, call("snapshotSubtree", MOUNT, ROOT, "before \u00e4", 0L), snapshot,
                 c -> c.snapshotSubtree(MOUNT, ROOT, "before \u00e4")));
-        all.add(scenario(Rpc.RETIRE_SNAPSHOT_SUBTREE, call("retireSnapshot", MOUNT, ROOT, 55L), snapshot,
+        all.add(scenario(Rpc.RETIRE_SNAPSHOT_SUBTREE, call("retireSnapshot", MOUNT, ROOT, 55L, false), snapshot,
                 c -> c.retireSnapshot(MOUNT, ROOT, 55)));
+        SnapshotInfo fixed = new SnapshotInfo(MOUNT, ROOT, 55, "v1", 66, 0, 0, false,
+                new SnapshotInfo.Fixed(EntryPath.of("/d"), "first", "ann"));
+        all.add(scenario(Rpc.RETIRE_SNAPSHOT_SUBTREE, call("retireSnapshot", MOUNT, ROOT, 55L, true), fixed,
+                c -> c.retireSnapshot(MOUNT, ROOT, 55, true)));
+        all.add(scenario(Rpc.CREATE_FIXED_SNAPSHOT,
+                call("createFixedSnapshot", MOUNT, ROOT, "v1", "first", "ann", true),
+                fixed, c -> c.createFixedSnapshot(MOUNT, ROOT, "v1", "first", "ann", true)));
+        all.add(scenario(Rpc.RESOLVE_VERSION, call("resolveVersion", MOUNT, "v1", EntryPath.of("/d/f")),
+                new ResolvedVersion(55, fixed), c -> c.resolveVersion(MOUNT, "v1", EntryPath.of("/d/f"))));
+        all.add(scenario(Rpc.RESOLVE_VERSION, call("resolveVersion", MOUNT, "7", null), new ResolvedVersion(7, null),
+                c -> c.resolveVersion(MOUNT, "7", null)));
+        all.add(scenario(Rpc.MEASURE_SNAPSHOT_BLOBS, call("measureBlobs", MOUNT),
+                List.of(new SnapshotRetention.Space(ROOT, 55, 9)), c -> c.retention().measureBlobs(MOUNT)));
         all.add(scenario(Rpc.LIST_SNAPSHOTS, call("snapshots", MOUNT), List.of(snapshot), c -> c.snapshots(MOUNT)));
         all.add(scenario(Rpc.SNAPSHOT_SUBTREE, call("ensureSnapshot", MOUNT, ROOT, "v1", 7L), snapshot,
                 c -> c.ensureSnapshot(MOUNT, ROOT, "v1", 7)));
@@ -509,37 +520,6 @@ class EveryRpcTest {
         return WireValues.event(MOUNT, messages.next().getEvents(0));
     }
 
-    /** Hands its files over byte by byte. */
-    private static final class TwoFiles implements DatabaseCopy {
-        private static final Map<String, String> CONTENT = new TreeMap<>(Map.of("1", "first", "2", "second"));
-
-        @Override
-        public String layout() {
-            return "layout";
-        }
-
-        @Override
-        public long version() {
-            return 77;
-        }
-
-        @Override
-        public List<File> files() {
-            return CONTENT.entrySet().stream().map(file -> new File(file.getKey(), file.getValue().length(), -5))
-                    .toList();
-        }
-
-        @Override
-        public void read(File file, Consumer<ByteBuffer> next) {
-            for (byte b : CONTENT.get(file.name()).getBytes(StandardCharsets.UTF_8)) {
-                next.accept(ByteBuffer.wrap(new byte[]{b}));
-            }
-        }
-
-        @Override
-        public void close() {}
-    }
-
     private static io.nokv.proto.fsmeta.v1.PipelineReply checked(io.nokv.proto.fsmeta.v1.PipelineReply reply) {
         if (reply.hasError()) {
             throw io.nokv.fsmeta.grpc.wire.WireErrors.exception(reply.getError());
@@ -648,42 +628,4 @@ class EveryRpcTest {
         return call.replaceAll("=\\[B@[0-9a-f]+", "=null");
     }
 
-    private static final class Listed implements Rows<Object> {
-        private final Iterator<?> rows;
-
-        Listed(List<?> rows) {
-            this.rows = rows.iterator();
-        }
-
-        @Override
-        public Object next() {
-            return rows.hasNext() ? rows.next() : null;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private static final class OneEvent implements Watch {
-        private WatchEvent event;
-
-        OneEvent(WatchEvent event) {
-            this.event = event;
-        }
-
-        @Override
-        public long cursor() {
-            return 17;
-        }
-
-        @Override
-        public synchronized WatchEvent next(long timeoutMillis) {
-            WatchEvent out = event;
-            event = null;
-            return out;
-        }
-
-        @Override
-        public void close() {}
-    }
 }

@@ -23,6 +23,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
@@ -322,7 +323,23 @@ public final class RecordingNamespace implements Namespace {
 
     @Override
     public SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
-        return call("retireSnapshot", mount, rootInode, readVersion);
+        return retireSnapshot(mount, rootInode, readVersion, false);
+    }
+
+    @Override
+    public SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion, boolean force) {
+        return call("retireSnapshot", mount, rootInode, readVersion, force);
+    }
+
+    @Override
+    public SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
+            boolean keepExisting) {
+        return call("createFixedSnapshot", mount, rootInode, label, message, author, keepExisting);
+    }
+
+    @Override
+    public ResolvedVersion resolveVersion(String mount, String name, EntryPath path) {
+        return call("resolveVersion", mount, name, path);
     }
 
     @Override

@@ -184,6 +184,11 @@ final class DirectorySource implements TreeSource {
         entries.adjustContent(entry, stored);
     }
 
+    @Override
+    public boolean pinsMtimes() {
+        return true;
+    }
+
     /** An empty source may be a mount point whose file system is not mounted, so the trash keeps the stored entries. */
     @Override
     public Deletion deletion() {

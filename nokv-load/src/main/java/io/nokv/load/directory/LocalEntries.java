@@ -76,7 +76,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
                     "the location of " + shown(entry.path) + " exceeds " + Content.MAX_LOCATION_BYTES
                             + " bytes and is not recorded");
         } else {
-            entry.content = Content.ofLocation(0, location);
+            entry.content = Content.ofLocation(0, location).withMtimePin(entry.get(EntryField.MTIME, 0));
         }
     }
 
@@ -102,12 +102,12 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         return NameEscapes.escape(localPath(path));
     }
 
-    /** Keeps a location that refers to the file itself, even without {@link ImportOptions#locations}. */
+    /** Keeps a location that refers to the file itself and pins its new mtime, even without {@link ImportOptions#locations}. */
     void adjustContent(PathEntry entry, Content stored) {
         if (stored.kind() == Content.Kind.LOCATION && stored.location().equals(uri(entry))) {
-            entry.content = stored.size() == entry.get(EntryField.SIZE, 0)
-                    ? null
-                    : Content.ofLocation(0, stored.location());
+            entry.content = (stored.size() == entry.get(EntryField.SIZE, 0)
+                    ? stored
+                    : Content.ofLocation(0, stored.location())).withMtimePin(entry.get(EntryField.MTIME, 0));
         }
     }
 }

@@ -522,6 +522,11 @@ public final class LocalMirror implements Mirror, TreeSource {
         entries.adjustContent(entry, stored);
     }
 
+    @Override
+    public boolean pinsMtimes() {
+        return true;
+    }
+
     /** A directory goes in one step, so a large one does not delay other changes. */
     @Override
     public Deletion deletion() {

@@ -50,7 +50,7 @@ final class FileWrites implements Runnable {
         removal.flush();
         Map<Long, List<Xattr>> xattrs = context.readXattrs(matches.stream()
                 .filter(match -> context.comparesXattrs(match.entry)).map(match -> match.stored.inode()).toList());
-        contents.expect(matches.stream().filter(FileWrites::needsContent).map(Match::stored).toList());
+        contents.expect(matches.stream().filter(this::needsContent).map(Match::stored).toList());
         for (Match match : matches) {
             update(match, xattrs.getOrDefault(match.stored.inode(), List.of()));
             planner.batch.endEntry();
@@ -148,10 +148,12 @@ final class FileWrites implements Runnable {
         return "cannot create the file \"" + entry.shownPath() + "\", because the mount has a directory there";
     }
 
-    private static boolean needsContent(Match match) {
+    private boolean needsContent(Match match) {
         Attributes stored = match.stored.attributes();
         return stored.type() == FileType.FILE
-                && (match.entry.content != null || match.entry.get(EntryField.SIZE, stored.size()) != stored.size());
+                && (match.entry.content != null || match.entry.get(EntryField.SIZE, stored.size()) != stored.size()
+                        || (context.source().pinsMtimes()
+                                && match.entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs()));
     }
 
     private void update(Match match, List<Xattr> xattrs) {

@@ -117,7 +117,8 @@ public final class PathEntry {
     /** Keeps the pin of a stored location if the entry describes the same object and gives no version. */
     void keepPin(Content stored) {
         if (content != null && content.kind() == Content.Kind.LOCATION && content.versionId().isEmpty()
-                && stored.isPinned() && content.location().equals(stored.location())
+                && !(has(MTIME) && stored.isPinnedToOtherMtime(get(MTIME, 0))) && stored.isPinned()
+                && content.location().equals(stored.location())
                 && get(SIZE, stored.size()) == stored.size() && content.checksum().equals(stored.checksum())
                 && (content.etag().isEmpty() || content.etag().equals(stored.etag()))) {
             content = content.withPin(stored.versionId(), stored.etag());

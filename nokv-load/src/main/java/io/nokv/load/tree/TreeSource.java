@@ -68,6 +68,11 @@ public interface TreeSource {
     /** Adjusts {@link PathEntry#content} to the content that the file has in the namespace, before the two are compared. */
     default void adjustContent(PathEntry entry, Content stored) {}
 
+    /** Returns whether {@link #adjustContent} must also see the files of which only the mtime has changed. */
+    default boolean pinsMtimes() {
+        return false;
+    }
+
     default Deletion deletion() {
         return Deletion.PERMANENT;
     }

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrIndex;
 import java.util.ArrayList;
@@ -137,7 +138,17 @@ public enum NamespaceTable {
                     "Whether all later versions stay readable too", (_, s) -> SnapshotRow.infoOf(s).keepsHistory()),
             bigint("held_bytes",
                     "Estimated size of the old rows that the snapshot keeps; NULL unless the user is a superuser",
-                    (_, s) -> ((SnapshotRow) s).heldBytes().apply(SnapshotRow.infoOf(s))).asNullable())),
+                    (_, s) -> ((SnapshotRow) s).heldBytes().apply(SnapshotRow.infoOf(s))).asNullable(),
+            bigint("held_blob_bytes", "Size of the blobs that the snapshot holds and that no file uses any more",
+                    (_, s) -> ((SnapshotRow) s).heldBlobBytes().apply(SnapshotRow.infoOf(s))).asNullable().asSystem(),
+            new TableColumn("fixed", SqlTypeName.BOOLEAN, 0, false, "Whether it is a fixed snapshot",
+                    (_, s) -> SnapshotRow.infoOf(s).isFixed()).asSystem(),
+            text("path", 16_384, "Path of a fixed snapshot's directory at its version",
+                    (_, s) -> SnapshotRow.ofFixed(s, fixed -> fixed.path().toString())).asNullable().asSystem(),
+            text("message", SnapshotInfo.Fixed.MAX_MESSAGE_BYTES, "Message of a fixed snapshot",
+                    (_, s) -> SnapshotRow.ofFixed(s, SnapshotInfo.Fixed::message)).asNullable().asSystem(),
+            text("author", SnapshotInfo.Fixed.MAX_AUTHOR_BYTES, "User who created a fixed snapshot",
+                    (_, s) -> SnapshotRow.ofFixed(s, SnapshotInfo.Fixed::author)).asNullable().asSystem())),
     /** Source rows: {@link Session}. */
     SUBTREES(2, 10, "Directory trees that only the holder of their authority can modify", List.of(EntryColumns.mount(),
             bigint("directory", "Inode number of the subtree's root directory",

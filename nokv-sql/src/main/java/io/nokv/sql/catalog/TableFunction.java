@@ -54,17 +54,20 @@ public enum TableFunction {
                     EntryColumns.attributes(s -> ((TreeRow) s).entry().attributes()))),
     /** Source rows: {@link SnapshotInfo}. */
     SNAPSHOT_SUBTREE(
-            "SNAPSHOT_SUBTREE(path) or (mount, root_inode) [, label => text] [, ttl => interval] [, keep_existing => boolean]",
+            "SNAPSHOT_SUBTREE(path) or (mount, root_inode) [, label => text] [, ttl => interval] [, keep_existing => boolean] [, fixed => boolean] [, message => text]",
             "Creates a snapshot of a directory tree", true,
             List.of(Parameter.text("path"), Parameter.text("mount"), Parameter.number("root_inode"),
                     Parameter.text("label"), Parameter.number("ttl"),
-                    new Parameter("keep_existing", SqlTypeName.BOOLEAN)),
-            List.of(List.of("path"), List.of("mount", "root_inode")), List.of("label", "ttl", "keep_existing"),
+                    new Parameter("keep_existing", SqlTypeName.BOOLEAN), new Parameter("fixed", SqlTypeName.BOOLEAN),
+                    Parameter.text("message")),
+            List.of(List.of("path"), List.of("mount", "root_inode")),
+            List.of("label", "ttl", "keep_existing", "fixed", "message"),
             snapshotColumns()),
     /** Source rows: {@link SnapshotInfo}. */
-    RETIRE_SNAPSHOT("RETIRE_SNAPSHOT(mount, root_inode, read_version)", "Retires a snapshot", true,
-            List.of(Parameter.text("mount"), Parameter.number("root_inode"), Parameter.number("read_version")),
-            List.of(List.of("mount", "root_inode", "read_version")), List.of(), snapshotColumns()),
+    RETIRE_SNAPSHOT("RETIRE_SNAPSHOT(mount, root_inode, read_version) [, force => boolean]", "Retires a snapshot", true,
+            List.of(Parameter.text("mount"), Parameter.number("root_inode"), Parameter.number("read_version"),
+                    new Parameter("force", SqlTypeName.BOOLEAN)),
+            List.of(List.of("mount", "root_inode", "read_version")), List.of("force"), snapshotColumns()),
     /** Source rows: {@link SnapshotSchedule}. */
     SCHEDULE_SNAPSHOTS("SCHEDULE_SNAPSHOTS(path [, hourly] [, daily] [, weekly])",
             "Sets how many hourly, daily and weekly snapshots of a directory the server keeps", true,

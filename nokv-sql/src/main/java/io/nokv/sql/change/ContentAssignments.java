@@ -87,7 +87,8 @@ final class ContentAssignments {
         String location = field(row, ContentColumn.LOCATION, before.location());
         String checksum = field(row, ContentColumn.CHECKSUM, before.checksum());
         boolean keepsPin = !location.isEmpty();
-        String versionId = field(row, ContentColumn.VERSION_ID, keepsPin ? before.versionId() : "");
+        String versionId = field(row, ContentColumn.VERSION_ID,
+                keepsPin && (!before.hasMtimePin() || location.equals(before.location())) ? before.versionId() : "");
         String etag = field(row, ContentColumn.ETAG, keepsPin ? before.etag() : "");
         if (location.isEmpty() && !(versionId + etag).isEmpty()) {
             throw SqlState.INVALID_PARAMETER.failure("only a file with a location can have a version_id or an etag");

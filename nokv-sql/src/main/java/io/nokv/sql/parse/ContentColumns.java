@@ -8,6 +8,7 @@ import io.nokv.sql.typing.TypedCall;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SystemFields field}. The tree is changed in place, because scopes refer to it.
  */
 final class ContentColumns {
+    /** The index of the condition among the operands of a join. */
+    private static final int JOIN_CONDITION = 5;
+
     private final SqlValidatorImpl validator;
     private final SqlValidatorScope scope;
     private final SqlNameMatcher matcher;
@@ -67,7 +71,7 @@ final class ContentColumns {
     /** Changes the clauses of a query whose FROM has been validated. */
     static void resolve(SqlSelect select, SqlValidatorImpl validator) {
         ContentColumns columns = new ContentColumns(validator, validator.getWhereScope(select));
-        columns.replace(select.getWhere());
+        columns.replaceCondition(select.getWhere(), select::setWhere);
         columns.replace(select.getWindowList());
         SqlNodeList items = select.getSelectList();
         Set<String> aliases = new TreeSet<>();
@@ -87,15 +91,25 @@ final class ContentColumns {
         }
         columns.aliases.addAll(aliases);
         columns.replace(select.getGroup());
-        columns.replace(select.getHaving());
+        columns.replaceCondition(select.getHaving(), select::setHaving);
         columns.replace(select.getQualify());
         columns.replace(select.getOrderList());
     }
 
     /** Changes the condition of a join. */
     static void resolve(SqlJoin join, SqlValidatorImpl validator) {
-        if (join.getCondition() instanceof SqlCall condition) {
-            new ContentColumns(validator, validator.getJoinScope(join)).replace(condition);
+        SqlNode condition = join.getCondition();
+        if (condition instanceof SqlCall || condition instanceof SqlIdentifier) {
+            new ContentColumns(validator, validator.getJoinScope(join)).replaceCondition(condition,
+                    value -> join.setOperand(JOIN_CONDITION, value));
+        }
+    }
+
+    /** Changes a condition, which can be a boolean system column by itself. */
+    private void replaceCondition(@Nullable SqlNode condition, Consumer<SqlNode> setter) {
+        SqlNode value = replace(condition);
+        if (value != null) {
+            setter.accept(value);
         }
     }
 

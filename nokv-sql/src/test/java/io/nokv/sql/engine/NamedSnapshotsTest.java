@@ -85,4 +85,29 @@ final class NamedSnapshotsTest {
         Namespace reopened = sql.fs.reopen();
         Await.until("the expiry after a restart", () -> reopened.snapshots(NamespaceUnderTest.MOUNT).size() == 1);
     }
+
+    @Test
+    void aFixedSnapshotKeepsItsLabelWhenItsDirectoryIsReplaced() {
+        sql.update("INSERT INTO files (path) VALUES ('/d/old')");
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/d', label => 'v1', fixed => TRUE, message => 'first')");
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/d', label => '2026-01-01')");
+        assertEquals(List.of("2026-01-01|false|NULL|NULL|false|0", "v1|true|/d|first|true|0"), sql.lines(
+                "SELECT label, fixed, path, message, author IS NOT NULL, held_blob_bytes FROM snapshots ORDER BY 1"));
+        assertEquals("NSSNF", sql.state("SELECT version_of('2026-01-01', '/')"));
+        sql.update("DELETE FROM files WHERE path LIKE '/d%'");
+        sql.update("INSERT INTO files (path) VALUES ('/d/new')");
+        assertEquals(List.of("old"), sql.lines("SELECT name FROM READDIRPLUS('/d', snapshot => 'v1')"));
+        assertEquals("23505", sql.state("SELECT * FROM SNAPSHOT_SUBTREE('/d', label => 'v1')"));
+        assertEquals("22023",
+                sql.state("SELECT * FROM SNAPSHOT_SUBTREE('/d', label => 'v2', fixed => TRUE, ttl => 5)"));
+        assertEquals("22023", sql.state("SELECT * FROM SNAPSHOT_SUBTREE('/d', label => 'v2', message => 'm')"));
+
+        assertEquals(1L, sql.value("SELECT count(*) FROM mounts m JOIN snapshots s ON s.fixed"));
+        assertEquals(1L, sql.value("SELECT count(*) FROM snapshots GROUP BY fixed HAVING fixed"));
+        Object root = sql.value("SELECT root_inode FROM snapshots WHERE fixed");
+        String retire = "SELECT * FROM RETIRE_SNAPSHOT('m', " + root + ", version_of('v1', '/d')";
+        assertEquals("42501", sql.state(retire + ")"));
+        sql.rows(retire + ", force => TRUE)");
+        assertEquals(0L, sql.value("SELECT count(*) FROM snapshots WHERE fixed"));
+    }
 }

@@ -1,10 +1,12 @@
 package io.nokv.content;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.content.store.BlobStore;
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.EntryPath;
@@ -16,6 +18,7 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -24,6 +27,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,5 +134,63 @@ class StorageCommandsTest {
         }
         assertTrue(CapturedRun.of("mount", "storage", MOUNT, "--data", data.toString()).expect(0).out()
                 .matches("(?s).*location_prefix +s3://e/\ns3_region +r\n"));
+    }
+
+    @Test
+    void aSnapshotOfLocationsReturnsItsBytesOrSaysWhyNot() throws Exception {
+        Path source = Files.createDirectory(directory.resolve("source"));
+        Path changed = Files.writeString(source.resolve("changed"), "old");
+        Path deleted = Files.writeString(source.resolve("deleted"), "old");
+        Files.setLastModifiedTime(changed, FileTime.from(1_000_000_000_123_456_789L, TimeUnit.NANOSECONDS));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
+                NamespaceClient client = server.connect();
+                MountContents files = MountContents.open(client, MOUNT, ContentOptions.DEFAULT)) {
+            address = server.grpcAddress();
+            nokv("mount", "set-storage", MOUNT, "--location-prefix", source.toUri().toString()).expect(0);
+            nokv("import", source.toString(), "--path", "/ds", "--locations").expect(0);
+            nokv("snapshot", "create", "/ds", "--label", "v1", "--fixed", "--message", "first").expect(0);
+            assertTrue(nokv("snapshot", "check", "/ds", "v1").expect(0).out().contains("locations: 2; problems: 0"));
+
+            // The new mtime is older than the ctime of the entry and of its clone.
+            Files.setLastModifiedTime(Files.writeString(changed, "new"), FileTime.fromMillis(1_100_000_000_000L));
+            Files.delete(deleted);
+            nokv("snapshot", "clone", "/ds", "v1", "/clone").expect(0);
+            assertEquals(MissingBytesException.Kind.CHANGED, assertThrows(MissingBytesException.class,
+                    () -> files.readAll(client.stat(MOUNT, EntryPath.of("/clone/changed"), 0).entry().inode(), 0))
+                    .kind());
+            nokv("import", source.toString(), "--path", "/ds").expect(0);
+            assertArrayEquals(Files.readAllBytes(changed),
+                    files.readAll(client.stat(MOUNT, EntryPath.of("/ds/changed"), 0).entry().inode(), 0));
+
+            nokv("rm", "-r", "/ds").expect(0);
+            String report = nokv("snapshot", "check", "/ds", "v1").expect(1).out();
+            assertTrue(report.matches("(?s).*changed +changed .*missing +deleted .*problems: 2\n"), report);
+            assertTrue(nokv("snapshot", "check", "/clone", "v1").expect(1).err().contains("SNAPSHOT_NOT_FOUND"));
+            assertTrue(nokv("snapshot", "list").expect(0).out().matches("(?s).*true +/ds +.* first\n"));
+            nokv("snapshot", "create", "/", "--label", "v1").expect(1);
+            nokv("snapshot", "create", "/", "--message", "not fixed").expect(2);
+            assertTrue(nokv("snapshot", "retire", "/ds", "v1").expect(1).err().contains("force"));
+            nokv("snapshot", "retire", "/ds", "v1", "--force").expect(0);
+            assertEquals(List.of(), client.snapshots(MOUNT));
+        }
+    }
+
+    @Test
+    void theCheckOfASnapshotFindsAMissingBlobAndAFileWithoutReferences() throws Exception {
+        Path store = Files.createDirectory(directory.resolve("blobs"));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
+                NamespaceClient client = server.connect();
+                MountContents files = MountContents.open(client, MOUNT, ContentOptions.DEFAULT)) {
+            address = server.grpcAddress();
+            nokv("mount", "set-storage", MOUNT, "--blob-store", store.toString()).expect(0);
+            BlobId blob = content(files, createFile(files, "/ds/a/blob", new byte[100])).extents().getFirst().blob();
+            client.transact(MountContents.replace(MOUNT, createFile(files, "/ds/none", new byte[1]), Content.none(5)),
+                    null);
+            nokv("snapshot", "create", "/ds", "--label", "v1", "--fixed").expect(0);
+            nokv("snapshot", "check", "/ds/a", "v1").expect(0);
+            Files.delete(store.resolve(BlobStore.name(blob)));
+            String report = nokv("snapshot", "check", "/ds", "v1", "--quick").expect(1).out();
+            assertTrue(report.matches("(?s).*missing +a/blob .*missing +none .*problems: 2\n"), report);
+        }
     }
 }

@@ -119,12 +119,29 @@ public final class BlobsCommand implements Runnable {
     @Command(name = "check", description = {"Lists files with missing or damaged blobs, and blobs without files.",
             "It changes nothing, and exits with 1 if it finds a problem."}, footer = {"",
                     "Example: nokv blobs check --mount datasets --quick"})
-    static final class Check extends StoreCommand {
-        @Option(names = "--quick", description = "Checks only the sizes of the blobs, and does not read them.")
-        private boolean quick;
-
+    static final class Check extends CheckCommand {
         @Option(names = "--skip-snapshots", description = "Checks only the current files and the trash.")
         private boolean skipsSnapshots;
+
+        Check(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        String check(MountContents contents, BlobCheck check) throws IOException {
+            BlobCheck.Summary done = check.run(!skipsSnapshots);
+            return "files: " + done.files() + " (" + done.unverifiedFiles() + " without checksums); blobs: "
+                    + done.blobs() + " (" + done.releasedBlobs() + " released)"
+                    + (check.locations() == 0
+                            ? ""
+                            : "; locations: " + check.locations() + " (not checked; see nokv snapshot check)");
+        }
+    }
+
+    /** A command that lists the findings of a {@link BlobCheck}. */
+    abstract static class CheckCommand extends StoreCommand {
+        @Option(names = "--quick", description = "Checks only the sizes of the blobs, and does not read them.")
+        private boolean quick;
 
         @Option(names = "--limit", paramLabel = "N", description = "The number of problems to list. All are counted. Default: 10000.")
         private int limit = 10_000;
@@ -133,7 +150,7 @@ public final class BlobsCommand implements Runnable {
         private long problems;
         private String summary = "";
 
-        Check(Terminal terminal) {
+        CheckCommand(Terminal terminal) {
             super(terminal);
         }
 
@@ -142,12 +159,13 @@ public final class BlobsCommand implements Runnable {
             if (limit < 1) {
                 throw new CommandFailure(ExitCode.USAGE, "--limit must be at least 1, not " + limit);
             }
-            BlobCheck.Summary done = new BlobCheck(contents, !quick, this::add).run(!skipsSnapshots);
-            summary = "files: " + done.files() + " (" + done.unverifiedFiles() + " without checksums); blobs: "
-                    + done.blobs() + " (" + done.releasedBlobs() + " released); problems: " + problems
+            summary = check(contents, new BlobCheck(contents, !quick, this::add)) + "; problems: " + problems
                     + (problems > limit ? " (" + limit + " listed)" : "");
             return table;
         }
+
+        /** Runs the check, and returns the start of the summary. */
+        abstract String check(MountContents contents, BlobCheck check) throws IOException;
 
         private void add(BlobCheck.Finding finding) {
             if (++problems > limit) {

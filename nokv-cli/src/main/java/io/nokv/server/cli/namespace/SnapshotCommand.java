@@ -1,6 +1,8 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.HeldSpace;
+import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -16,6 +18,7 @@ import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,12 +31,13 @@ import picocli.CommandLine.Spec;
 
 /** {@code nokv snapshot}: published versions of subtrees. */
 @Command(name = "snapshot", description = {
-        "Creates, lists, compares, restores, clones and retires snapshots.",
+        "Creates, lists, compares, restores, clones, checks and retires snapshots.",
         "A snapshot is a read-only version of a directory tree."}, footer = {
                 "",
                 "Example: nokv snapshot create /datasets/imagenet --label run-42"}, subcommands = {
                         SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class, SnapshotDiffCommand.class,
-                        SnapshotRestoreCommand.class, SnapshotCloneCommand.class, SnapshotCommand.Retire.class,
+                        SnapshotRestoreCommand.class, SnapshotCloneCommand.class, SnapshotCheckCommand.class,
+                        SnapshotCommand.Retire.class,
                         SnapshotScheduleCommand.class, SnapshotCommand.Narrow.class, SnapshotCommand.Settings.class})
 public final class SnapshotCommand implements Runnable {
     @Spec
@@ -45,7 +49,7 @@ public final class SnapshotCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "missing subcommand; use create, list, schedule, diff, restore, clone, retire, narrow or settings");
+                "missing subcommand; use create, list, schedule, diff, restore, clone, check, retire, narrow or settings");
     }
 
     private static Table table(List<SnapshotInfo> snapshots) {
@@ -94,13 +98,29 @@ public final class SnapshotCommand implements Runnable {
         @Option(names = "--keep-existing", description = "If the directory has a snapshot with the label, prints it and creates none.")
         private boolean keepExisting;
 
+        @Option(names = "--fixed", description = "Creates a fixed snapshot: its label cannot be reused, and it holds only the blobs below PATH.")
+        private boolean fixed;
+
+        @Option(names = "--message", paramLabel = "TEXT", description = "Describes a fixed snapshot.")
+        private @Nullable String message;
+
         Create(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected Table ask(Namespace namespace) {
+            if (fixed ? ttlMillis != 0 : message != null) {
+                throw new CommandFailure(ExitCode.USAGE,
+                        fixed
+                                ? "a fixed snapshot does not expire; omit --ttl or --fixed"
+                                : "--message requires --fixed");
+            }
             long root = NamespacePath.find(namespace, mount(), path).inode();
+            if (fixed) {
+                return table(List.of(namespace.createFixedSnapshot(mount(), root, label,
+                        Objects.requireNonNullElse(message, ""), System.getProperty("user.name", ""), keepExisting)));
+            }
             return table(List.of(keepExisting
                     ? namespace.ensureSnapshot(mount(), root, label, ttlMillis)
                     : namespace.snapshotSubtree(mount(), root, label, ttlMillis)));
@@ -118,11 +138,16 @@ public final class SnapshotCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             HeldSpace space = new HeldSpace(namespace, mount());
+            HeldSpace blobs = HeldSpace.ofBlobs(namespace, mount());
             Table table = new Table("mount", "root_inode", "read_version", "label", "created_at", "keeps_history",
-                    "held_bytes");
+                    "held_bytes", "held_blob_bytes", "fixed", "path", "author", "message");
             for (SnapshotInfo one : namespace.snapshots(mount())) {
+                SnapshotInfo.Fixed fixed = one.fixed();
                 table.row(one.mount(), one.rootInode(), one.readVersion(), one.label(),
-                        Times.ofMillis(one.createdAtMillis()), one.keepsHistory(), space.of(one));
+                        Times.ofMillis(one.createdAtMillis()), one.keepsHistory(), space.of(one), blobs.of(one),
+                        fixed != null,
+                        fixed == null ? null : fixed.path().toString(), fixed == null ? null : fixed.author(),
+                        fixed == null ? null : fixed.message());
             }
             return table;
         }
@@ -137,16 +162,22 @@ public final class SnapshotCommand implements Runnable {
         @Parameters(index = "1", paramLabel = "READ_VERSION", description = "The snapshot's read version, as shown by nokv snapshot list, or its label.")
         private String version;
 
+        @Option(names = "--force", description = "Retires the snapshot even if it is fixed. Its label can then be reused.")
+        private boolean force;
+
         Retire(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected Table ask(Namespace namespace) {
-            long rootInode = rootInode(namespace, mount(), root);
-            long readVersion = readVersion(namespace, mount(), root, rootInode, version);
+            SnapshotInfo fixed = fixedAtPath(namespace);
+            long rootInode = fixed != null ? fixed.rootInode() : rootInode(namespace, mount(), root);
+            long readVersion = fixed != null
+                    ? fixed.readVersion()
+                    : readVersion(namespace, mount(), root, rootInode, version);
             try {
-                return table(List.of(namespace.retireSnapshot(mount(), rootInode, readVersion)));
+                return table(List.of(namespace.retireSnapshot(mount(), rootInode, readVersion, force)));
             } catch (NamespaceException e) {
                 if (e.reason() != Reason.SNAPSHOT_NOT_FOUND) {
                     throw e;
@@ -154,6 +185,18 @@ public final class SnapshotCommand implements Runnable {
                 throw new CommandFailure(ExitCode.FAILED,
                         e.reason() + ": " + e.getMessage() + rounded(namespace, rootInode, readVersion));
             }
+        }
+
+        /** Returns the fixed snapshot that was taken of the path, which may name another directory now. */
+        private @Nullable SnapshotInfo fixedAtPath(Namespace namespace) {
+            if (!root.startsWith("/")) {
+                return null;
+            }
+            EntryPath path = EntryPath.of(NamespacePath.bytes(root));
+            return LabelResolver.candidates(namespace.snapshots(mount()), version).stream().filter(one -> {
+                SnapshotInfo.Fixed fixed = one.fixed();
+                return fixed != null && fixed.path().startsWith(path) && path.startsWith(fixed.path());
+            }).findAny().orElse(null);
         }
 
         /** What to say when the version went through a program that keeps numbers as doubles; else nothing. */

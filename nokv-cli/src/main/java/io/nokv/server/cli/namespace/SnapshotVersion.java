@@ -2,6 +2,7 @@ package io.nokv.server.cli.namespace;
 
 import io.nokv.fsmeta.api.ContentSearch;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -14,8 +15,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +23,7 @@ public final class SnapshotVersion {
     private SnapshotVersion() {}
 
     /**
-     * Returns the version that {@code text} names for the directory at {@code path}. A label names the newest snapshot of that directory, or else of its
-     * nearest ancestor that has one.
+     * Returns the version that {@code text} names for the directory at {@code path}. The server resolves labels and numbers.
      *
      * @param present the inode that is at the path now, which may have had another path in the snapshot; 0 to go by the path alone
      * @throws CommandFailure if no snapshot with the label covers the directory
@@ -36,45 +34,21 @@ public final class SnapshotVersion {
 
     /** Resolves a version like the overload above. If the label belongs only to other directories, the error ends with {@code remedy}. */
     public static long find(Namespace namespace, String mount, String path, long present, String text, String remedy) {
-        List<SnapshotInfo> labelled = SnapshotInfo.labelled(namespace.snapshots(mount), text);
-        TreeMap<Integer, Long> byDistance = present == 0
-                ? new TreeMap<>()
-                : covering(namespace, labelled, version -> namespace.lookupInode(mount, present, version));
-        if (byDistance.isEmpty()) {
-            byDistance = covering(namespace, labelled,
-                    version -> namespace.lookupPath(mount, NamespacePath.bytes(path), true, version));
+        EntryPath byPath = EntryPath.of(NamespacePath.bytes(path));
+        for (EntryPath place : present == 0 ? List.of(byPath) : List.of(EntryPath.ofInode(present), byPath)) {
+            try {
+                return namespace.resolveVersion(mount, text, place).version();
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.SNAPSHOT_NOT_FOUND) {
+                    throw e;
+                }
+            }
         }
-        if (!byDistance.isEmpty()) {
-            return byDistance.firstEntry().getValue();
-        }
-        if (!labelled.isEmpty()) {
+        if (!SnapshotInfo.labelled(namespace.snapshots(mount), text).isEmpty()) {
             throw new CommandFailure(ExitCode.FAILED, "SNAPSHOT_NOT_FOUND: no snapshot called " + text + " covers "
                     + path + " in mount " + mount + "; " + remedy);
         }
-        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : ofTime(namespace, mount, text);
-    }
-
-    /** Returns the versions of the snapshots that contain the directory, keyed by how many levels their root is above it. */
-    private static TreeMap<Integer, Long> covering(Namespace namespace, List<SnapshotInfo> snapshots,
-            LongFunction<Entry> directoryAt) {
-        TreeMap<Integer, Long> byDistance = new TreeMap<>();
-        for (SnapshotInfo snapshot : snapshots) {
-            long version = snapshot.readVersion();
-            Entry at = orNull(() -> directoryAt.apply(version));
-            int distance = 0;
-            while (at != null && at.inode() != snapshot.rootInode()) {
-                long parent = at.parent();
-                at = parent == at.inode()
-                        ? null
-                        : orNull(() -> namespace.lookupInode(snapshot.mount(), parent, version));
-                distance++;
-            }
-            if (at != null) {
-                // A directory that was replaced leaves two snapshots of one path.
-                byDistance.merge(distance, version, Math::max);
-            }
-        }
-        return byDistance;
+        return text.matches("0{1,18}") ? 0 : ofTime(namespace, mount, text);
     }
 
     private static long ofTime(Namespace namespace, String mount, String text) {

@@ -314,6 +314,19 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setRetireSnapshotSubtree, PipelineCall::getRetireSnapshotSubtree, ReplyCase.SNAPSHOT,
             PipelineReply.Builder::setSnapshot, PipelineReply::getSnapshot);
 
+    public static final Rpc<CreateFixedSnapshotRequest, SnapshotDetails> CREATE_FIXED_SNAPSHOT = new Rpc<>(
+            FSMetadataGrpc.getCreateFixedSnapshotMethod(), Kind.ADMIN, 1, CallCase.CREATE_FIXED_SNAPSHOT,
+            PipelineCall.Builder::setCreateFixedSnapshot, PipelineCall::getCreateFixedSnapshot, ReplyCase.SNAPSHOT,
+            PipelineReply.Builder::setSnapshot, PipelineReply::getSnapshot);
+    public static final Rpc<ResolveVersionRequest, ResolveVersionResponse> RESOLVE_VERSION = new Rpc<>(
+            FSMetadataGrpc.getResolveVersionMethod(), Kind.READ, 1, CallCase.RESOLVE_VERSION,
+            PipelineCall.Builder::setResolveVersion, PipelineCall::getResolveVersion, ReplyCase.RESOLVED_VERSION,
+            PipelineReply.Builder::setResolvedVersion, PipelineReply::getResolvedVersion);
+    public static final Rpc<ListSnapshotsRequest, EstimateSnapshotSpaceResponse> MEASURE_SNAPSHOT_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getMeasureSnapshotBlobsMethod(), Kind.READ, 1, CallCase.MEASURE_SNAPSHOT_BLOBS,
+            PipelineCall.Builder::setMeasureSnapshotBlobs, PipelineCall::getMeasureSnapshotBlobs,
+            ReplyCase.SNAPSHOT_SPACE, PipelineReply.Builder::setSnapshotSpace, PipelineReply::getSnapshotSpace);
+
     public static final Rpc<ListSnapshotsRequest, ListSnapshotsResponse> LIST_SNAPSHOTS = new Rpc<>(
             FSMetadataGrpc.getListSnapshotsMethod(), Kind.READ, 1, CallCase.LIST_SNAPSHOTS,
             PipelineCall.Builder::setListSnapshots, PipelineCall::getListSnapshots, ReplyCase.SNAPSHOTS,
@@ -467,6 +480,7 @@ public final class Rpc<Q, R> {
             CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES,
             SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT_SUBTREE, LIST_SNAPSHOTS, SET_SNAPSHOT_SCHEDULE, LIST_SNAPSHOT_SCHEDULES,
             NARROW_SNAPSHOT, CONFIGURE_SNAPSHOTS, ESTIMATE_SNAPSHOT_SPACE,
+            CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,
             GET_BLOB_OWNERSHIP, SET_BLOB_OWNERSHIP, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -203,14 +204,23 @@ public final class WireValues {
     }
 
     public static SnapshotDetails snapshot(SnapshotInfo s) {
-        return SnapshotDetails.newBuilder().setMount(s.mount()).setRootInode(s.rootInode())
+        SnapshotDetails.Builder out = SnapshotDetails.newBuilder().setMount(s.mount()).setRootInode(s.rootInode())
                 .setReadVersion(s.readVersion()).setLabel(s.label()).setExpiresAtMs(s.expiresAtMillis())
-                .setCreatedAtMs(s.createdAtMillis()).setExact(!s.keepsHistory()).build();
+                .setCreatedAtMs(s.createdAtMillis()).setExact(!s.keepsHistory());
+        SnapshotInfo.Fixed fixed = s.fixed();
+        if (fixed != null) {
+            out.setFixed(true).setPath(ByteString.copyFrom(fixed.path().bytes())).setMessage(fixed.message())
+                    .setAuthor(fixed.author());
+        }
+        return out.build();
     }
 
     public static SnapshotInfo snapshot(SnapshotDetails s) {
         return new SnapshotInfo(s.getMount(), s.getRootInode(), s.getReadVersion(), s.getLabel(), s.getCreatedAtMs(),
-                Principals.NO_ID, s.getExpiresAtMs(), !s.getExact());
+                Principals.NO_ID, s.getExpiresAtMs(), !s.getExact(),
+                s.getFixed()
+                        ? new SnapshotInfo.Fixed(EntryPath.of(s.getPath().toByteArray()), s.getMessage(), s.getAuthor())
+                        : null);
     }
 
     // ---- sessions ---------------------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.mount.JournaledMounts;
@@ -579,5 +580,9 @@ public final class ChangeSet {
             // Not earlier: a counter of inode numbers that is evicted is read again from durable rows.
             numbers.end(true);
         });
+    }
+
+    public Horizons horizons() {
+        return shared.horizons;
     }
 }

@@ -7,16 +7,23 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.content.ContentReads;
 import io.nokv.fsmeta.exec.content.ExtentEdit;
 import io.nokv.fsmeta.exec.content.StoredContent;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.InodeBody;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.XattrRecord;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
 /** WriteContent, and the effects of other changes on a file's content. An inode's body says whether it has content, so other inodes pay nothing. */
 final class ContentPrimitive {
+    private static final XattrName ETAG = XattrName.of("user.etag");
+
     private final MountChanges m;
     private final long inode;
     private final StoredContent stored;
@@ -49,18 +56,53 @@ final class ContentPrimitive {
         long ctime = w.change() instanceof ContentChange.Compact && givenMtime == null
                 ? b.ctimeNs()
                 : m.present(b.ctimeNs());
-        return new InodeBody(b.type(), b.mode(), b.uid(), b.gid(), content.size, b.rdev(), b.atimeNs(), mtime, ctime,
+        InodeBody after = new InodeBody(b.type(), b.mode(), b.uid(), b.gid(), content.size, b.rdev(), b.atimeNs(),
+                mtime, ctime,
                 b.createdNs(), b.target(), b.hasXattrs(), hasContent);
+        return w.change().changesBytes() ? content.withoutStaleEtag(b, after) : after;
     }
 
-    /** Adapts the content of a file to a new size. Returns whether the file still has a content row. */
-    static boolean resize(MountChanges m, long inode, InodeBody body, long size) {
-        if (!body.hasContent() || size == body.size()) {
-            return body.hasContent();
+    /** Adapts the content of a file to the size of {@code after}, and returns that body with the resulting flags. */
+    static InodeBody resize(MountChanges m, long inode, InodeBody before, InodeBody after) {
+        if (!before.hasContent() || after.size() == before.size()) {
+            return after;
         }
-        ContentPrimitive content = new ContentPrimitive(m, inode, body);
-        content.truncate(size);
-        return content.edit.finish(content.head);
+        ContentPrimitive content = new ContentPrimitive(m, inode, before);
+        content.truncate(after.size());
+        return content.withoutStaleEtag(before, after.withContent(content.edit.finish(content.head)));
+    }
+
+    /** Removes the attribute user.etag, which an import sets, if it described the old bytes. One that this transaction has set describes the new ones. */
+    private InodeBody withoutStaleEtag(InodeBody before, InodeBody after) {
+        ContentRecord old = stored.record();
+        boolean wasLocation = old.kind() == Content.Kind.LOCATION;
+        boolean isSameObject = wasLocation && old.location().equals(head.location()) && size == before.size()
+                && (head.etag().isEmpty() || head.etag().equals(old.etag()));
+        byte[] key = Keys.xattr(m.mount, inode, ETAG);
+        if (!before.hasXattrs() || (!wasLocation && old.checksum().isEmpty()) || isSameObject
+                || m.txn.written(key) != null) {
+            return after;
+        }
+        byte[] row = m.txn.get(key);
+        if (row == null) {
+            return after;
+        }
+        byte[] value = NamespaceReads.decoded(key, row, XattrRecord::decode).value();
+        String etag = new String(value, StandardCharsets.UTF_8);
+        // A conversion to extents keeps the bytes, and so the checksum.
+        boolean isConverted = !old.checksum().isEmpty() && old.checksum().equals(head.checksum());
+        boolean isStale = hasEtag(old, etag) || (wasLocation && head.kind() != Content.Kind.LOCATION);
+        if (!isStale || hasEtag(head, etag) || (isConverted && head.kind() == Content.Kind.EXTENTS)) {
+            return after;
+        }
+        m.txn.delete(key);
+        IndexEntries.changed(m, inode, ETAG, value, null);
+        return after.withXattrs(!m.reads.storedXattrs(inode).isEmpty());
+    }
+
+    private static boolean hasEtag(ContentRecord content, String etag) {
+        return !etag.isEmpty() && (etag.equals(content.etag()) || etag.equals(content.checksum())
+                || content.checksum().equals("etag:" + etag));
     }
 
     /** Drops the references of an inode that is deleted. */

@@ -124,10 +124,12 @@ final class SetAttrPrimitive {
         boolean directory = b.isDirectory();
         long mtime = directory ? 0 : time(m, s.has(SetAttrOption.MTIME_NOW), s.mtimeNs(), b.mtimeNs());
         long ctime = directory ? 0 : s.ctimeNs() != null ? s.ctimeNs() : m.touched(b).ctimeNs();
-        return new InodeBody(b.type(), s.mode() != null ? s.mode() : b.mode(), s.uid() != null ? s.uid() : b.uid(),
+        InodeBody after = new InodeBody(b.type(), s.mode() != null ? s.mode() : b.mode(),
+                s.uid() != null ? s.uid() : b.uid(),
                 s.gid() != null ? s.gid() : b.gid(), size, b.rdev(),
                 time(m, s.has(SetAttrOption.ATIME_NOW), s.atimeNs(), b.atimeNs()), mtime, ctime, b.createdNs(),
-                b.target(), b.hasXattrs(), ContentPrimitive.resize(m, s.inode(), b, size));
+                b.target(), b.hasXattrs(), b.hasContent());
+        return ContentPrimitive.resize(m, s.inode(), b, after);
     }
 
     private static long time(MountChanges m, boolean now, Long given, long before) {

@@ -47,7 +47,7 @@ public final class BlobCollector {
     /** The nodes of a cluster move a horizon by at least this many versions, so that they share one commit. */
     private static final long MIN_HORIZON_STEP = 1_000L << TxnRunner.LOGICAL_BITS;
 
-    /** A source of the versions that snapshots, restores and clones need. Each transaction that adds one calls {@link Horizons#pin}. */
+    /** A source of the versions that snapshots, restores and clones need. Each transaction that adds one calls {@link Horizons#pin} or {@link Horizons#pinTree}. */
     public interface Pins {
         LongStream at(View view, Mounts.Registered mount);
     }
@@ -115,7 +115,7 @@ public final class BlobCollector {
                 : Anchors.all(view, mount);
         long retained = Math.max(before.horizon(), runner.history().retainedFrom());
         List<Long> due = anchors.stream().filter(anchor -> DropBatch.hasDue(view, mount, anchor, retained)).toList();
-        if (!due.isEmpty() || !before.pinned().isEmpty()) {
+        if (!due.isEmpty() || !before.pinned().isEmpty() || !before.trees().isEmpty()) {
             attempts.run(txn -> horizons.advance(txn, mount, due.isEmpty() ? 0 : retained,
                     holds.pinnedVersions(txn, registered)));
         }
@@ -124,11 +124,12 @@ public final class BlobCollector {
             repeat(shouldStop, txn -> uploads.expire(txn, mount, anchor));
         }
         for (long anchor : due) {
-            repeat(shouldStop, txn -> batch(txn, mount).subtract(anchor));
+            repeat(shouldStop, txn -> batch(txn, registered).subtract(anchor));
         }
-        repeat(shouldStop, txn -> batch(txn, mount).unpin());
+        repeat(shouldStop, txn -> batch(txn, registered).unpin());
         return Math.max(POLL_NANOS,
-                anchors.size() * POLL_NANOS_PER_ANCHOR + before.pinned().size() * POLL_NANOS_PER_PIN);
+                anchors.size() * POLL_NANOS_PER_ANCHOR
+                        + (before.pinned().size() + before.trees().size()) * POLL_NANOS_PER_PIN);
     }
 
     /** Sends no message while the regions of this node are not written, and have neither drops nor uploads. */
@@ -204,13 +205,16 @@ public final class BlobCollector {
                         ? current
                         : horizons.advance(txn, mount, retained, holds.pinnedVersions(txn, registered));
             });
-            repeat(worker::isClosed, txn -> batch(txn, mount).subtract(anchor));
+            repeat(worker::isClosed, txn -> batch(txn, registered).subtract(anchor));
         }
         return true;
     }
 
-    private DropBatch batch(Txn txn, long mount) {
-        return new DropBatch(txn, mount, horizons.find(txn, mount).orElseThrow(), holds.ranges(txn));
+    private DropBatch batch(Txn txn, Mounts.Registered registered) {
+        long mount = registered.mount();
+        HorizonRecord kept = horizons.find(txn, mount).orElseThrow();
+        return new DropBatch(txn, mount, kept, holds.ranges(txn),
+                new BlobHolders(txn, registered, kept, horizons, () -> runner.pendingUpgrade(5) == null));
     }
 
     /** Commits {@code step} until it returns false. */

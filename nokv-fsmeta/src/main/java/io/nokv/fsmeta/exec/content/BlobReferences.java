@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
+import io.nokv.fsmeta.record.BlobHoldersRecord;
 import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.DropRecord;
@@ -20,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -40,8 +42,17 @@ public final class BlobReferences {
         return ports.entropy().nextLong();
     }
 
-    /** Applies the net change of a file's references by blob, and records the ranges that it has dropped. */
-    void update(Txn txn, Anchors.Use anchors, long mount, long inode, Map<BlobId, Long> net,
+    /** Returns the length of the data of an extent's blob. For a blob without checksums it is a lower bound. */
+    static long blobSize(Extent extent) {
+        return Math.max(extent.checksumOffset(), extent.blobOffset() + extent.length());
+    }
+
+    /**
+     * Applies the net change of a file's references by blob, and records the ranges that it has dropped.
+     *
+     * @param sizes the sizes of the blobs that lose references
+     */
+    void update(Txn txn, Anchors.Use anchors, long mount, long inode, Map<BlobId, Long> net, Map<BlobId, Long> sizes,
             List<DropRecord> droppedRanges) {
         List<BlobId> gained = net.entrySet().stream().filter(e -> e.getValue() > 0).map(Map.Entry::getKey).toList();
         Map<BlobId, BlobRecord> records = read(txn, mount, gained);
@@ -59,7 +70,7 @@ public final class BlobReferences {
                 .forEach(some -> {
                     Map<BlobId, Long> lost = new TreeMap<>();
                     some.forEach(e -> lost.put(e.getKey(), -e.getValue()));
-                    drops.add(new DropRecord.OfBlobs(lost));
+                    drops.add(new DropRecord.OfBlobs(lost, inode, sizes));
                 });
         for (DropRecord drop : drops) {
             long anchor = anchors.of(mount, ContentKeys.content(mount, inode));
@@ -69,13 +80,18 @@ public final class BlobReferences {
 
     /** Reads the rows of blobs in one batch. Those without a row are left out. */
     static Map<BlobId, BlobRecord> read(View view, long mount, Collection<BlobId> blobs) {
-        List<byte[]> keys = blobs.stream().map(blob -> ContentKeys.blob(mount, blob)).toList();
+        return read(view, blobs, blob -> ContentKeys.blob(mount, blob), BlobRecord::decode);
+    }
+
+    private static <T> Map<BlobId, T> read(View view, Collection<BlobId> blobs, Function<BlobId, byte[]> key,
+            Function<byte[], T> decoder) {
+        List<byte[]> keys = blobs.stream().map(key).toList();
         List<byte[]> rows = keys.isEmpty() ? List.of() : view.multiGet(keys);
-        Map<BlobId, BlobRecord> records = new TreeMap<>();
+        Map<BlobId, T> records = new TreeMap<>();
         int i = 0;
         for (BlobId blob : blobs) {
             if (rows.get(i) != null) {
-                records.put(blob, NamespaceReads.decoded(keys.get(i), rows.get(i), BlobRecord::decode));
+                records.put(blob, NamespaceReads.decoded(keys.get(i), rows.get(i), decoder));
             }
             i++;
         }
@@ -107,5 +123,10 @@ public final class BlobReferences {
         if (remote != null && !keys.isEmpty()) {
             remote.prefetch(keys);
         }
+    }
+
+    /** Reads the holders of blobs in one batch. Those without a row are left out. */
+    static Map<BlobId, BlobHoldersRecord> readHolders(View view, long mount, Collection<BlobId> blobs) {
+        return read(view, blobs, blob -> ContentKeys.blobHolders(mount, blob), BlobHoldersRecord::decode);
     }
 }

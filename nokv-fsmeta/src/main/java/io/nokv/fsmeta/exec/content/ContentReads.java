@@ -18,6 +18,7 @@ import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.ContentKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of contents for clients. They check the permissions of the call's identity, and that the blobs of the version are still kept. */
@@ -27,8 +28,9 @@ public final class ContentReads {
     private static final int ITEM_BYTES = 48;
 
     private final NamespaceReads reads;
-    /** Null once the version is known to be kept. */
-    private @Nullable Horizons horizons;
+    private final @Nullable Horizons horizons;
+    /** Null until an extent is read. */
+    private @Nullable LongConsumer requireKept;
 
     /** @param horizons null if {@code reads} shows the latest version */
     public ContentReads(NamespaceReads reads, @Nullable Horizons horizons) {
@@ -93,8 +95,10 @@ public final class ContentReads {
     private ContentPage page(StoredContent stored, long size, long from, long to, int limit) {
         List<Extent> extents = stored.extents(from, to, limit + 1);
         if (horizons != null && !extents.isEmpty()) {
-            horizons.requireKept(reads);
-            horizons = null;
+            if (requireKept == null) {
+                requireKept = horizons.checkOfInodes(reads);
+            }
+            requireKept.accept(stored.inode());
         }
         boolean more = extents.size() > limit;
         return new ContentPage(stored.record().toContent(size, more ? extents.subList(0, limit) : extents),

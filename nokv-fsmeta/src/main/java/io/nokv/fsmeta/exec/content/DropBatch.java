@@ -41,7 +41,9 @@ final class DropBatch {
     private final long mount;
     private final HorizonRecord kept;
     private final HeldRanges held;
+    private final BlobHolders holders;
     private final SharedBlobs shared;
+    private final List<BlobHolders.Dropped> dropped = new ArrayList<>();
     private final Map<BlobId, Loss> losses = new TreeMap<>();
     private int work;
 
@@ -49,7 +51,8 @@ final class DropBatch {
      * @param kept the row at the transaction's version. Later rows pin no further version below its horizon
      * @param held the ranges at that version. Later ones start at or above that horizon
      */
-    DropBatch(Txn txn, long mount, HorizonRecord kept, HeldRanges held) {
+    DropBatch(Txn txn, long mount, HorizonRecord kept, HeldRanges held, BlobHolders holders) {
+        this.holders = holders;
         this.txn = txn;
         this.mount = mount;
         this.kept = kept;
@@ -90,17 +93,21 @@ final class DropBatch {
             Due drop = drops.get(i);
             txn.delete(drop.key);
             switch (drop.record) {
-                case DropRecord.OfBlobs blobs -> blobs.references().forEach((blob, count) -> lose(blob, count, drop));
+                case DropRecord.OfBlobs blobs ->
+                    blobs.references().forEach((blob, count) -> lose(new BlobHolders.Dropped(blob, blobs.inode(),
+                            drop.version, blobs.sizes().getOrDefault(blob, 0L)), count));
                 case DropRecord.OfRange range -> deleteRows(range, drop);
             }
         }
         Map<BlobId, BlobRecord> records = BlobReferences.read(txn, mount, losses.keySet());
+        holders.load(records, dropped);
         losses.forEach((blob, loss) -> subtract(blob, records.get(blob), loss));
         return !drops.isEmpty();
     }
 
-    private void lose(BlobId blob, long references, Due drop) {
-        losses.merge(blob, new Loss(references, drop.version), Loss::plus);
+    private void lose(BlobHolders.Dropped drop, long references) {
+        dropped.add(drop);
+        losses.merge(drop.blob(), new Loss(references, drop.version()), Loss::plus);
         work++;
     }
 
@@ -113,7 +120,8 @@ final class DropBatch {
         }
         for (Extent extent : extents) {
             txn.delete(ContentKeys.extent(mount, range.inode(), range.list(), extent.end()));
-            lose(extent.blob(), 1, drop);
+            lose(new BlobHolders.Dropped(extent.blob(), range.inode(), drop.version, BlobReferences.blobSize(extent)),
+                    1);
         }
         if (extents.size() == SIZE && extents.getLast().end() < range.to()) {
             txn.put(drop.key, new DropRecord.OfRange(range.inode(), range.list(), extents.getLast().end(), range.to(),
@@ -132,20 +140,26 @@ final class DropBatch {
             txn.add(ContentKeys.blob(mount, blob),
                     List.of(CounterRecord.Delta.addBounded(BlobRecord.REFERENCES, -loss.references, 1, Long.MAX_VALUE),
                             CounterRecord.Delta.max(BlobRecord.LAST_USE, loss.version)));
+            holders.keep(blob, 0);
         } else {
             settle(blob, new BlobRecord(0, record.firstUse(), Math.max(record.lastUse(), loss.version), 0));
         }
     }
 
-    /** Releases a blob without references, or has it wait for a pinned or held version within its lifetime. */
+    /** Releases a blob without references, or has it wait for a pinned or held version within its lifetime, or for a pinned tree. */
     private void settle(BlobId blob, BlobRecord record) {
         long pinned = kept.lastPinned(record.firstUse(), record.lastUse());
+        if (pinned == 0) {
+            pinned = holders.lastPin(blob);
+        }
         if (pinned == 0) {
             pinned = held.markerFor(record.firstUse(), record.lastUse());
         }
         if (pinned == 0) {
             shared.release(blob);
+            holders.delete(blob);
         } else {
+            holders.keep(blob, pinned);
             txn.put(ContentKeys.blob(mount, blob), record.encode());
             txn.put(ContentKeys.pinned(mount, pinned, blob), MarkerRecord.encode(RowKind.PINNED_BLOB));
         }
@@ -161,7 +175,7 @@ final class DropBatch {
                 from = null;
                 while (from == null && due.size() < SIZE && rows.next()) {
                     ContentKey.Pinned row = (ContentKey.Pinned) RowKey.parse(rows.key());
-                    if (HeldRanges.isMarker(row.version()) ? held.has(row.version()) : kept.keeps(row.version())) {
+                    if (isActive(row.version())) {
                         from = ContentKeys.pinned(mount, row.version() + 1);
                     } else {
                         due.add(row);
@@ -170,12 +184,22 @@ final class DropBatch {
             }
         }
         due.forEach(row -> txn.delete(row.encode()));
-        BlobReferences.read(txn, mount, due.stream().map(ContentKey.Pinned::blob).toList()).forEach((blob, record) -> {
+        Map<BlobId, BlobRecord> records = BlobReferences.read(txn, mount,
+                due.stream().map(ContentKey.Pinned::blob).toList());
+        holders.load(records, List.of());
+        records.forEach((blob, record) -> {
             // A blob that has been referred to again is settled by its next drop.
             if (record.references() == 0 && !record.isUpload()) {
                 settle(blob, record);
             }
         });
         return !due.isEmpty();
+    }
+
+    private boolean isActive(long pin) {
+        if (HeldRanges.isMarker(pin)) {
+            return held.has(pin);
+        }
+        return HorizonRecord.isTreePin(pin) ? kept.trees().containsKey(HorizonRecord.versionOf(pin)) : kept.keeps(pin);
     }
 }

@@ -41,6 +41,7 @@ public final class ExtentEdit {
     /** The lists by the first offset of their segments. Empty while the extents are embedded. */
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     private final Map<BlobId, Long> netReferences = new TreeMap<>();
+    private final Map<BlobId, Long> removedSizes = new TreeMap<>();
     private final List<DropRecord> drops = new ArrayList<>();
     private int deletedRows;
 
@@ -94,6 +95,7 @@ public final class ExtentEdit {
     /** Adds the parts of a removed extent that are outside a range. */
     private void keepOutside(Extent removed, long from, long to) {
         netReferences.merge(removed.blob(), -1L, Long::sum);
+        removedSizes.merge(removed.blob(), BlobReferences.blobSize(removed), Math::max);
         if (removed.offset() < from) {
             insert(removed.clip(0, from));
         }
@@ -190,7 +192,7 @@ public final class ExtentEdit {
         } else {
             txn.put(key, withExtents(head).encode());
         }
-        references.update(txn, anchors, mount, inode, netReferences, drops);
+        references.update(txn, anchors, mount, inode, netReferences, removedSizes, drops);
         return !head.isEmpty();
     }
 }

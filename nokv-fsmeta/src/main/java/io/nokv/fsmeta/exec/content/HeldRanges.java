@@ -5,10 +5,10 @@ import java.util.List;
 
 /**
  * The ranges of versions whose blobs backups hold. A held blob waits in the rows of pinned blobs, under a marker that stands for the end of a range.
- * Markers are above all versions. Immutable.
+ * Markers are above all pins. Immutable.
  */
 record HeldRanges(List<BackupHold> holds) {
-    private static final long FIRST_MARKER = 1L << 62;
+    static final long FIRST_MARKER = 1L << 62;
 
     /** Returns the marker of the last range with a version that is at least {@code from} and below {@code to}, or 0. */
     long markerFor(long from, long to) {

@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.exec.content;
 
+import io.nokv.base.memory.BoundedCache;
+import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -12,22 +14,43 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link HorizonRecord}s of the mounts. Readers and the collector decide by this one row which versions still have their blobs. Thread-safe.
  *
  * <p>The store's safe point cannot serve for this: one old snapshot in any mount would keep every blob that was deleted after it.
+ *
+ * <p>A pinned version keeps the blobs of the whole mount. A <i>pinned tree</i> keeps only those below one directory. Its row stays as long as anything
+ * pins its version, so a clone or a backup that needs the tree outlives the snapshot.
  */
 public final class Horizons {
+    private static final long MAX_DIRECTORY_CACHE_BYTES = 4 << 20;
+    private static final long DIRECTORY_KEY_BYTES = 48;
+
+    private record TreeDirectory(long mount, long version, long root, long directory) {}
+
+    /** The pin rows of a mount. */
+    private record Pins(List<Long> versions, NavigableMap<Long, Long> trees) {}
+
     private final TxnRunner runner;
+    /** Whether a directory is in a pinned tree. That never changes. */
+    private final BoundedCache<TreeDirectory, Boolean> directories = new BoundedCache<>(MAX_DIRECTORY_CACHE_BYTES,
+            (_, _) -> DIRECTORY_KEY_BYTES);
     private final Map<Long, TopicCache<Optional<HorizonRecord>>> caches = new ConcurrentHashMap<>();
-    private final Map<Long, TopicCache<List<Long>>> pinCaches = new ConcurrentHashMap<>();
+    private final Map<Long, TopicCache<Pins>> pinCaches = new ConcurrentHashMap<>();
 
     public Horizons(TxnRunner runner) {
         this.runner = runner;
@@ -35,11 +58,25 @@ public final class Horizons {
 
     /** Returns the horizon of a mount with all its pinned versions, or nothing if the mount has never had an upload. */
     Optional<HorizonRecord> find(View view, long mount) {
-        return head(view, mount).map(head -> !head.pinned().isEmpty()
-                ? head
-                : new HorizonRecord(head.horizon(),
-                        pinCaches.computeIfAbsent(mount, _ -> new TopicCache<>(runner, Topic.HORIZON_PINS.of(mount)))
-                                .get(view.version(), () -> List.copyOf(pinRows(mount).read(view).keySet()))));
+        return head(view, mount).map(head -> {
+            Pins pins = pinCaches.computeIfAbsent(mount, _ -> new TopicCache<>(runner, Topic.HORIZON_PINS.of(mount)))
+                    .get(view.version(), () -> readPins(view, mount));
+            return new HorizonRecord(head.horizon(), head.pinned().isEmpty() ? pins.versions : head.pinned(),
+                    pins.trees);
+        });
+    }
+
+    private static Pins readPins(View view, long mount) {
+        List<Long> versions = new ArrayList<>();
+        NavigableMap<Long, Long> trees = new TreeMap<>();
+        pinRows(mount).read(view).forEach((pin, root) -> {
+            if (HorizonRecord.isTreePin(pin)) {
+                trees.put(HorizonRecord.versionOf(pin), root);
+            } else {
+                versions.add(pin);
+            }
+        });
+        return new Pins(List.copyOf(versions), Collections.unmodifiableNavigableMap(trees));
     }
 
     private static VersionRows pinRows(long mount) {
@@ -71,6 +108,54 @@ public final class Horizons {
         require(find(runner.latest(), reads.mount), reads.mountName, reads.view.version());
     }
 
+    /** Throws VERSION_TOO_OLD if blobs of a file, or of the files below a directory, may have been released at the version that {@code reads} shows. */
+    public void requireKept(NamespaceReads reads, long inode) {
+        checkOfInodes(reads).accept(inode);
+    }
+
+    /** Returns {@link #requireKept(NamespaceReads, long)} for many inodes. It reads the horizon once. */
+    LongConsumer checkOfInodes(NamespaceReads reads) {
+        HorizonRecord record = find(runner.latest(), reads.mount).orElse(HorizonRecord.FIRST);
+        long version = reads.view.version();
+        return record.keeps(version)
+                ? _ -> {}
+                : inode -> requireInTree(record, record.trees().get(version), reads, version, inode);
+    }
+
+    /** Throws VERSION_TOO_OLD unless the blobs of the version that {@code reads} shows are kept for the whole mount or for a tree. */
+    public void requirePartlyKept(NamespaceReads reads) {
+        long version = reads.view.version();
+        require(find(runner.latest(), reads.mount).filter(record -> !record.trees().containsKey(version)),
+                reads.mountName, version);
+    }
+
+    /** @param root the directory that is pinned at {@code version}, which {@code record} does not keep as a whole */
+    private void requireInTree(HorizonRecord record, @Nullable Long root, NamespaceReads reads, long version,
+            long inode) {
+        if (root == null) {
+            require(Optional.of(record), reads.mountName, version);
+        } else if (!tree(reads.mount, reads.mountName, version, root).contains(inode)) {
+            throw new NamespaceException(Reason.VERSION_TOO_OLD, "cannot read file contents at or below inode " + inode
+                    + " of mount " + reads.mountName + " at version " + version
+                    + ": their blobs may have been released, because the fixed snapshot of that version holds only"
+                    + " the blobs below its own directory; use a snapshot that contains the inode");
+        }
+    }
+
+    PinnedTree tree(long mount, String mountName, long version, long root) {
+        return new PinnedTree(new NamespaceReads(runner.viewAt(version), mount, mountName), root, new Memo<>() {
+            @Override
+            public @Nullable Boolean get(long directory) {
+                return directories.get(new TreeDirectory(mount, version, root, directory));
+            }
+
+            @Override
+            public void put(long directory, Boolean isInside) {
+                directories.put(new TreeDirectory(mount, version, root, directory), isInside);
+            }
+        });
+    }
+
     private static void require(Optional<HorizonRecord> record, String mount, long version) {
         if (record.isPresent() && !record.get().keeps(version)) {
             throw new NamespaceException(Reason.VERSION_TOO_OLD,
@@ -93,6 +178,39 @@ public final class Horizons {
         }
     }
 
+    /** Works like {@link #pin(Txn, NamespaceReads, long)} for a job that reads only below {@code directory}, which may be in a pinned tree. */
+    public void pin(Txn txn, NamespaceReads reads, long version, long directory) {
+        Optional<HorizonRecord> head = freeze(txn, reads.mount);
+        VersionRows rows = pinRows(reads.mount);
+        if (head.isPresent() && !head.get().keeps(version) && !rows.contains(txn, version)) {
+            requireInTree(head.get(), rows.get(txn, HorizonRecord.treePin(version)), reads, version, directory);
+        }
+    }
+
+    /**
+     * Pins only the blobs below {@code root}. The caller's rows must then yield {@link HorizonRecord#treePin} as their pin. Needs format 5.
+     *
+     * @throws NamespaceException VERSION_TOO_OLD if the blobs of the tree may have been released
+     */
+    public void pinTree(Txn txn, NamespaceReads reads, long version, long root) {
+        pin(txn, reads, version, root);
+        Optional<HorizonRecord> head = read(txn, reads.mount);
+        if (head.isEmpty()) {
+            return;
+        }
+        VersionRows rows = pinRows(reads.mount);
+        long pin = HorizonRecord.treePin(version);
+        Long before = rows.get(txn, pin);
+        // Below the horizon, drops have been subtracted without regard to a new tree. Its pin then keeps the whole version.
+        if (before == null
+                ? version >= head.get().horizon()
+                : before != HorizonRecord.WHOLE_MOUNT
+                        && !tree(reads.mount, reads.mountName, version, before).contains(root)) {
+            rows.write(txn, Map.of(), Map.of(pin, before == null ? root : HorizonRecord.WHOLE_MOUNT));
+            Topic.HORIZON_PINS.announce(txn, reads.mount);
+        }
+    }
+
     /** Makes {@code txn} conflict with every move of a mount's horizon, and returns the row. */
     static Optional<HorizonRecord> freeze(Txn txn, long mount) {
         Optional<HorizonRecord> record = read(txn, mount);
@@ -107,28 +225,42 @@ public final class Horizons {
     /**
      * Moves the horizon forward to {@code target}, and replaces the pinned versions below it. Returns the new row.
      *
-     * @param pins the versions that are pinned at the transaction's version
+     * @param pins the pins of versions and of trees at the transaction's version
      */
     HorizonRecord advance(Txn txn, long mount, long target, LongStream pins) {
         HorizonRecord before = find(txn, mount).orElseThrow();
         List<Long> stored = head(txn, mount).orElseThrow().pinned().isEmpty() ? before.pinned() : List.of();
         long horizon = Math.max(before.horizon(), Math.min(target, txn.version()));
-        HorizonRecord after = new HorizonRecord(horizon,
-                pins.filter(version -> version < horizon && before.keeps(version)).sorted().distinct().boxed()
-                        .toList());
+        NavigableSet<Long> whole = new TreeSet<>();
+        NavigableMap<Long, Long> trees = new TreeMap<>();
+        pins.forEach(pin -> {
+            long version = HorizonRecord.versionOf(pin);
+            Long root = before.trees().get(version);
+            if (root != null) {
+                trees.put(version, root);
+            }
+            boolean isOfTree = HorizonRecord.isTreePin(pin) && root != null && root != HorizonRecord.WHOLE_MOUNT;
+            if (!isOfTree && version < horizon && before.keeps(version)) {
+                whole.add(version);
+            }
+        });
+        HorizonRecord after = new HorizonRecord(horizon, List.copyOf(whole), trees);
         if (!after.equals(before)) {
             boolean hasRows = runner.pendingUpgrade(4) == null;
             txn.put(ContentKeys.horizon(mount), (hasRows ? new HorizonRecord(horizon, List.of()) : after).encode());
             Topic.HORIZON.announce(txn, mount);
-            if (hasRows && !stored.equals(after.pinned())) {
-                pinRows(mount).write(txn, asRows(stored), asRows(after.pinned()));
+            if (hasRows && !(stored.equals(after.pinned()) && trees.equals(before.trees()))) {
+                pinRows(mount).write(txn, asRows(stored, before.trees()), asRows(after.pinned(), trees));
                 Topic.HORIZON_PINS.announce(txn, mount);
             }
         }
         return after;
     }
 
-    private static Map<Long, Long> asRows(List<Long> versions) {
-        return versions.stream().collect(Collectors.toMap(version -> version, _ -> 0L));
+    private static Map<Long, Long> asRows(List<Long> versions, Map<Long, Long> trees) {
+        Map<Long, Long> rows = new TreeMap<>();
+        versions.forEach(version -> rows.put(version, 0L));
+        trees.forEach((version, root) -> rows.put(HorizonRecord.treePin(version), root));
+        return rows;
     }
 }

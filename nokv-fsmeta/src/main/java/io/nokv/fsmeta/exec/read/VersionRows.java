@@ -9,6 +9,7 @@ import io.nokv.fsmeta.txn.View;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A map from versions to numbers, with one row for each version. A list with an entry for each snapshot must be stored this way: if it were one row,
@@ -30,6 +31,12 @@ public final class VersionRows {
 
     public boolean contains(View view, long version) {
         return view.get(key(version)) != null;
+    }
+
+    public @Nullable Long get(View view, long version) {
+        byte[] key = key(version);
+        byte[] row = view.get(key);
+        return row == null ? null : NamespaceReads.decoded(key, row, value -> NumberRecord.decode(value, kind));
     }
 
     public SortedMap<Long, Long> read(View view) {

@@ -13,7 +13,6 @@ import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.XattrPrimitive;
-import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
@@ -201,7 +200,7 @@ public final class RestoreJobs {
         XattrPrimitive.set(m, new Mutation.SetXattr(job.mount.name(), Inodes.RECLAIMED, job.name, job.request.encode(),
                 Mutation.XattrMode.ANY));
         if (!job.resumed) {
-            Horizons.pin(m.txn, m.reads, job.request.version());
+            changes.horizons().pin(m.txn, m.reads, job.request.version(), job.request.directory());
             // The leader checks the lease from now on.
             Topic.TRASH.announce(m.txn, m.mount);
         }

@@ -224,7 +224,7 @@ public final class SnapshotSchedules {
             SnapshotScheduleRecord before = current;
             SnapshotScheduleRecord after = before
                     .withTaken(before.taken().stream().filter(one -> !one.equals(old)).toList());
-            snapshots.retire(reads.mountName, root, old.version(), txn -> replace(txn, key, before, after));
+            snapshots.retire(reads.mountName, root, old.version(), false, txn -> replace(txn, key, before, after));
             current = after;
         }
     }

@@ -1,7 +1,12 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.LabelResolver;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -15,6 +20,7 @@ import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.totals.SnapshotTotals;
+import io.nokv.fsmeta.record.HorizonRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.RowKey;
@@ -45,12 +51,14 @@ public final class Snapshots {
     private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
+    private final FixedLabels labels;
 
     public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led) {
         this.runner = runner;
         this.expiry = expiry;
         this.attempts = attempts;
         this.mounts = mounts;
+        this.labels = new FixedLabels(runner);
         led.worker("snapshot-expiry", this::retireExpired, Topic.EXPIRING_SNAPSHOTS);
     }
 
@@ -68,7 +76,6 @@ public final class Snapshots {
             SnapshotInfo existing = ofDirectory(txn, mount, name, root).reversed().stream()
                     .filter(one -> one.label().equals(label)).findFirst().orElse(null);
             if (existing == null) {
-                Topic.SNAPSHOT_LABELS.announce(txn, mount);
                 txn.requireUnchanged(Topic.SNAPSHOT_LABELS.of(mount), txn.version());
             }
             return existing;
@@ -95,14 +102,7 @@ public final class Snapshots {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the TTL of a snapshot must be between 0 and 100 years, not " + ttlMillis + " ms");
         }
-        if (label == null) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a snapshot label must not be null");
-        }
-        if (label.getBytes(StandardCharsets.UTF_8).length > Limits.MAX_LABEL_BYTES) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a snapshot label can have at most " + Limits.MAX_LABEL_BYTES + " bytes, not "
-                            + label.getBytes(StandardCharsets.UTF_8).length);
-        }
+        requireText("label", label, Limits.MAX_LABEL_BYTES);
         // A snapshot includes every acknowledged change, also an asynchronous commit.
         runner.awaitDurable();
         return attempts.run(txn -> {
@@ -112,6 +112,9 @@ public final class Snapshots {
             SnapshotInfo existing = prepare.apply(txn);
             if (existing != null) {
                 return existing;
+            }
+            if (!label.isEmpty()) {
+                labels.claim(txn, reads, root, label, false);
             }
             txn.addsData();
             long version = txn.version();
@@ -128,18 +131,78 @@ public final class Snapshots {
         }).value();
     }
 
-    /** Also of a retired mount. */
-    public SnapshotInfo retire(String name, long root, long version) {
-        return retire(name, root, version, _ -> {});
+    private static void requireText(String what, @Nullable String text, int maxBytes) {
+        if (text == null) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a snapshot " + what + " must not be null");
+        }
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > maxBytes) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a snapshot " + what + " can have at most " + maxBytes + " bytes, not " + bytes);
+        }
+    }
+
+    /** See {@link io.nokv.fsmeta.api.Namespace#createFixedSnapshot}. It reads the mount's snapshots and the directory's ancestors, but not its tree. */
+    public SnapshotInfo publishFixed(Horizons horizons, String name, long root, String label, String message,
+            String author, boolean keepExisting) {
+        requireText("label", label, Limits.MAX_LABEL_BYTES);
+        requireText("message", message, SnapshotInfo.Fixed.MAX_MESSAGE_BYTES);
+        requireText("author", author, SnapshotInfo.Fixed.MAX_AUTHOR_BYTES);
+        if (label.isEmpty() || LabelResolver.literalVersion(label) != 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a fixed snapshot needs a label that is not empty and not a version number, such as v1");
+        } else if ((label + message + author).indexOf('\0') >= 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the label, message and author of a fixed snapshot must not contain NUL");
+        }
+        runner.requireFormat(5, "a fixed snapshot");
+        Actor actor = CallContext.current().actor();
+        String user = actor == null ? "" : Principals.name(actor.principal());
+        long owner = CallContext.current().actorId();
+        runner.awaitDurable();
+        return attempts.runContended(txn -> {
+            NamespaceReads reads = mounts.reads(txn, name);
+            mounts.admit(txn, reads.mount, name);
+            reads.requireDirectory(root);
+            for (SnapshotInfo existing : keepExisting ? labels.fixed(reads, label) : List.<SnapshotInfo>of()) {
+                if (existing.rootInode() == root) {
+                    return existing;
+                }
+            }
+            if (reads.rootOf(root) != Namespace.ROOT_INODE) {
+                throw new NamespaceException(Reason.NOT_FOUND, "cannot create a fixed snapshot of directory " + root
+                        + " of mount " + name + ": it has been removed; restore it from the trash first");
+            }
+            labels.claim(txn, reads, root, label, true);
+            txn.addsData();
+            long version = txn.version();
+            horizons.pinTree(txn, reads, version, root);
+            SnapshotRecord record = new SnapshotRecord(label, expiry.startMillis(txn), owner, 0, false, false,
+                    new SnapshotInfo.Fixed(EntryPath.of(reads.pathOf(root)), message, user.isEmpty() ? author : user));
+            txn.insert(Keys.snapshot(reads.mount, root, version), record.encode());
+            return info(name, root, version, record);
+        }).value();
+    }
+
+    /** Retires a snapshot, also of a retired mount. A fixed one needs {@code force}. */
+    public SnapshotInfo retire(String name, long root, long version, boolean force) {
+        return retire(name, root, version, force, _ -> {});
     }
 
     /** @param prepare runs in the transaction */
-    SnapshotInfo retire(String name, long root, long version, Consumer<Txn> prepare) {
+    SnapshotInfo retire(String name, long root, long version, boolean force, Consumer<Txn> prepare) {
         return attempts.run(txn -> {
             prepare.accept(txn);
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
             SnapshotRecord record = require(reads, root, version);
+            if (record.fixed() != null) {
+                if (!force) {
+                    throw new NamespaceException(Reason.NOT_PERMITTED, "snapshot '" + record.label()
+                            + "' is fixed, and jobs may rely on its label; to retire it anyway, use the option force");
+                }
+                Topic.FIXED_SNAPSHOTS.announce(txn, reads.mount);
+            }
             txn.delete(Keys.snapshot(reads.mount, root, version));
             if (!record.keepsHistory()) {
                 SnapshotTotals.delete(txn, new RowKey.Snapshot(reads.mount, root, version));
@@ -199,7 +262,7 @@ public final class Snapshots {
             if (left > 0) {
                 wait = Math.min(wait, TimeUnit.MILLISECONDS.toNanos(Math.min(left, MAX_WAIT_MILLIS)));
             } else {
-                retire(mount.name(), snapshot.rootInode(), snapshot.readVersion());
+                retire(mount.name(), snapshot.rootInode(), snapshot.readVersion(), false);
             }
         }
         return wait;
@@ -207,7 +270,7 @@ public final class Snapshots {
 
     private static SnapshotInfo info(String mount, long root, long version, SnapshotRecord record) {
         return new SnapshotInfo(mount, root, version, record.label(), record.createdAtMillis(), record.owner(),
-                record.expiresAtMillis(), record.keepsHistory());
+                record.expiresAtMillis(), record.keepsHistory(), record.fixed());
     }
 
     /** By root and version. */
@@ -215,14 +278,17 @@ public final class Snapshots {
         return list(reads.view, reads.mount, reads.mountName);
     }
 
-    private static List<SnapshotInfo> list(View view, long mount, String name) {
+    static List<SnapshotInfo> list(View view, long mount, String name) {
         List<SnapshotInfo> snapshots = new ArrayList<>();
         SettingsRows.snapshots(view, mount)
                 .forEach((at, record) -> snapshots.add(info(name, at.root(), at.version(), record)));
         return snapshots;
     }
 
+    /** Returns the pins with which the snapshots of a mount hold their blobs. */
     public static LongStream versions(View view, long mount) {
-        return SettingsRows.snapshots(view, mount).keySet().stream().mapToLong(RowKey.Snapshot::version);
+        return SettingsRows.snapshots(view, mount).entrySet().stream().mapToLong(one -> one.getValue().fixed() == null
+                ? one.getKey().version()
+                : HorizonRecord.treePin(one.getKey().version()));
     }
 }

@@ -23,7 +23,6 @@ import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.content.BlobReferences;
-import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DentryListing;
@@ -223,7 +222,7 @@ public final class SubtreeClone {
         if (m.reads.dentry(parent, name) != null) {
             throw CreatePrimitive.exists(m, parent, name);
         }
-        Horizons.pin(m.txn, m.reads, from.version());
+        changes.horizons().pin(m.txn, m.reads, from.version(), from.top());
         RemoveSubtreePrimitive.makeRoot(m, Inodes.TRASH);
         changes.deferQuotas();
         long kept = CreatePrimitive.apply(m, new Mutation.Create(mount, Inodes.TRASH, keeper, NewInode.directory(MODE)))

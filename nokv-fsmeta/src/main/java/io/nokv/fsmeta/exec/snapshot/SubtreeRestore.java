@@ -177,7 +177,7 @@ public final class SubtreeRestore {
             TreeSide then = trees.at(request.version(), held);
             TreeSide now = trees.at(0, held);
             if (!recorded && changes == 0) {
-                changeSets.horizons.requireKept(then.reads);
+                changeSets.horizons.requireKept(then.reads, then.top());
             }
             List<Found> rows = differences(now, then);
             List<Step> extents = extentSteps(rows, then);

@@ -39,8 +39,10 @@ public enum Topic {
     JOURNALS(25, true),
     /** A new snapshot that expires. */
     EXPIRING_SNAPSHOTS(20, true),
-    /** A snapshot that must be the only one with its label. */
+    /** A new snapshot with a label. */
     SNAPSHOT_LABELS(23, false),
+    /** A new or retired fixed snapshot. */
+    FIXED_SNAPSHOTS(33, false),
     /** A new or changed snapshot schedule. */
     SNAPSHOT_SCHEDULES(24, true),
     /** The versions of a mount whose blobs are kept. */

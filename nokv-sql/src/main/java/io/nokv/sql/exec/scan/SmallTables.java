@@ -51,8 +51,10 @@ final class SmallTables {
 
     static Source snapshots(Namespace namespace, NamespaceView view, String mount) {
         HeldSpace space = new HeldSpace(namespace, mount);
+        HeldSpace blobs = HeldSpace.ofBlobs(namespace, mount);
         return Source.of(view.snapshots(mount).stream().sorted(Comparator.comparingLong(SnapshotInfo::rootInode)
-                .thenComparingLong(SnapshotInfo::readVersion)).map(info -> new SnapshotRow(info, space::of)).toList());
+                .thenComparingLong(SnapshotInfo::readVersion)).map(info -> new SnapshotRow(info, space::of, blobs::of))
+                .toList());
     }
 
     static Source sources(NamespaceView view, String mount, Execution x) {

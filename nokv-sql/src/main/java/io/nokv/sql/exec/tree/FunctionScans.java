@@ -235,7 +235,7 @@ public final class FunctionScans {
         return new Located(done.getFirst().mount(), Source.of(done));
     }
 
-    /** (path, mount, root_inode, label, ttl in seconds, keep_existing) */
+    /** (path, mount, root_inode, label, ttl in seconds, keep_existing, fixed, message) */
     private static List<SnapshotInfo> publish(Execution x, Object[] a) {
         String mount = (String) a[1];
         long root;
@@ -255,6 +255,15 @@ public final class FunctionScans {
                     "the TTL of a snapshot must be between 1 second and 100 years, not " + seconds + " seconds");
         }
         String label = a[3] == null ? "" : (String) a[3];
+        if (Boolean.TRUE.equals(a[6])) {
+            if (seconds != 0) {
+                throw SqlState.INVALID_PARAMETER.failure("a fixed snapshot does not expire; omit ttl or fixed");
+            }
+            return List.of(x.namespace().createFixedSnapshot(mount, root, label, a[7] == null ? "" : (String) a[7],
+                    x.user(), Boolean.TRUE.equals(a[5])));
+        } else if (a[7] != null) {
+            throw SqlState.INVALID_PARAMETER.failure("only a fixed snapshot has a message; add fixed => TRUE");
+        }
         return List.of(Boolean.TRUE.equals(a[5])
                 ? x.namespace().ensureSnapshot(mount, root, label, seconds * 1_000)
                 : x.namespace().snapshotSubtree(mount, root, label, seconds * 1_000));
@@ -276,13 +285,13 @@ public final class FunctionScans {
         return argument == null ? 0 : Math.clamp(Values.whole(argument), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    /** (mount, root_inode, read_version) */
+    /** (mount, root_inode, read_version, force) */
     private static List<SnapshotInfo> retire(Execution x, Object[] a) {
         if (a[0] == null) {
             throw SqlState.NULL_NOT_ALLOWED.failure("the mount argument of a table function must not be NULL");
         }
         return List.of(x.namespace().retireSnapshot((String) a[0], number(a[1], "root_inode"),
-                number(a[2], "read_version")));
+                number(a[2], "read_version"), Boolean.TRUE.equals(a[3])));
     }
 
     /** (consumer, max_changes) */

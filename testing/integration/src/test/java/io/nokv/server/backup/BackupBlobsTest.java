@@ -12,12 +12,16 @@ import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.server.cli.CapturedRun;
@@ -212,5 +216,39 @@ final class BackupBlobsTest {
     /** A failure that no cleanup catches. */
     static final class ThreadKilled extends Error {
         private static final long serialVersionUID = 1;
+    }
+
+    @Test
+    void aFixedSnapshotKeepsItsLabelAndItsBlobsThroughARestore() {
+        try (Database database = open("data")) {
+            Namespace namespace = database.namespace();
+            long top = namespace
+                    .apply(new Mutation.Create(MOUNT, ROOT, FileName.of("d"), NewInode.directory(0755)), null)
+                    .entry().inode();
+            long file = namespace.apply(new Mutation.Create(MOUNT, top, FileName.of("f"), NewInode.file(0644)), null)
+                    .entry().inode();
+            long outside = create(namespace, "outside");
+            BlobId own = rewrite(namespace, file);
+            BlobId other = rewrite(namespace, outside);
+            SnapshotInfo v1 = namespace.createFixedSnapshot(MOUNT, top, "v1", "first", "ann", false);
+            rewrite(namespace, file);
+            rewrite(namespace, outside);
+            assertEquals(Set.of(other), released(database));
+            backUp(database, 0, _ -> {});
+            namespace.retireSnapshot(MOUNT, top, v1.readVersion(), true);
+            assertEquals(Set.of(), released(database));
+            try (Database restored = restore()) {
+                Namespace copy = restored.namespace();
+                copy.contents().confirmOwnership(MOUNT);
+                copy.contents().holds().forEach(hold -> copy.contents().dropHold(hold.id()));
+                assertEquals(Set.of(), released(restored));
+                assertEquals(v1, copy.resolveVersion(MOUNT, "v1", EntryPath.of("/d/f")).snapshot());
+                assertEquals(own, blobOf(copy, file, v1.readVersion()));
+                assertEquals(Reason.ALREADY_EXISTS,
+                        assertThrows(NamespaceException.class, () -> copy.snapshotSubtree(MOUNT, top, "v1")).reason());
+                copy.retireSnapshot(MOUNT, top, v1.readVersion(), true);
+                assertEquals(Set.of(own), released(restored));
+            }
+        }
     }
 }

@@ -288,6 +288,8 @@ class ReasonsTest {
             note("ListSnapshots", () -> namespace.snapshots(mount));
             note("NarrowSnapshot", () -> namespace.retention().narrow(mount, 1, 1));
             note("EstimateSnapshotSpace", () -> namespace.retention().estimateSpace(mount));
+            note("MeasureSnapshotBlobs", () -> namespace.retention().measureBlobs(mount));
+            note("ResolveVersion", () -> namespace.resolveVersion(mount, "none", null));
             note("ConfigureSnapshots", namespace.retention()::keepsHistory);
             note("ListSnapshotSchedules", () -> namespace.snapshotSchedules(mount));
             note("ListSessions", () -> namespace.sessions(mount));
@@ -332,6 +334,11 @@ class ReasonsTest {
                 note("SetSnapshotSchedule", () -> namespace.scheduleSnapshots(mount, inode, 0, 0, 1));
                 note("SetSnapshotSchedule", () -> namespace.scheduleSnapshots(mount, inode, 0, 0, 0));
                 note("SnapshotSubtree", () -> namespace.snapshotSubtree(mount, inode, "label"));
+                note("CreateFixedSnapshot", () -> {
+                    long version = namespace.createFixedSnapshot(mount, inode, "fixed", "", "", false).readVersion();
+                    note("SnapshotSubtree", () -> namespace.snapshotSubtree(mount, inode, "fixed"));
+                    note("RetireSnapshotSubtree", () -> namespace.retireSnapshot(mount, inode, version));
+                });
                 note("SnapshotSubtree", () -> namespace.snapshotSubtree(mount, inode, "l".repeat(2_000)));
                 for (long limit : new long[]{-1, 0, 1_000}) {
                     note("SetQuota", () -> namespace.setQuota(mount, inode, limit, limit));

@@ -18,6 +18,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.read.PrefixScan;
@@ -73,6 +74,7 @@ final class ContentWorkload implements Workload {
     private final Map<String, Integer> tally = new TreeMap<>();
     private long work;
     private int clones;
+    private int labels;
     private boolean stopped;
 
     ContentWorkload(SimulatedCluster cluster) {
@@ -255,12 +257,16 @@ final class ContentWorkload implements Workload {
         switch (random.nextInt(7)) {
             case 0, 1 -> {
                 if (snapshots.size() < MAX_SNAPSHOTS) {
-                    snapshots.put(namespace.snapshotSubtree(MOUNT, work, "").readVersion(), Optional.empty());
+                    // A fixed snapshot does not hold the blobs that only clones, the trash and unlinked files use.
+                    SnapshotInfo taken = labels++ % 2 == 0
+                            ? namespace.snapshotSubtree(MOUNT, work, "")
+                            : namespace.createFixedSnapshot(MOUNT, work, "v" + labels, "", "", false);
+                    snapshots.put(taken.readVersion(), Optional.empty());
                     count("Snapshots");
                 } else {
                     long version = any(List.copyOf(snapshots.keySet()));
                     snapshots.remove(version);
-                    namespace.retireSnapshot(MOUNT, work, version);
+                    namespace.retireSnapshot(MOUNT, work, version, true);
                 }
             }
             case 2, 3 -> cloneAndCompare(namespace, oldVersion());
@@ -377,7 +383,7 @@ final class ContentWorkload implements Workload {
         cluster.insist("everything is removed", process -> {
             Namespace namespace = process.namespace();
             namespace.snapshots(MOUNT)
-                    .forEach(snapshot -> namespace.retireSnapshot(MOUNT, work, snapshot.readVersion()));
+                    .forEach(snapshot -> namespace.retireSnapshot(MOUNT, work, snapshot.readVersion(), true));
             namespace.readDir(MOUNT, ROOT, null, Namespace.MAX_PAGE, 0).items()
                     .forEach(item -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, item.name()), null));
         });
