@@ -138,7 +138,14 @@ public final class NamespaceExecutor
         return parts.runner.isReadOnly();
     }
 
-    /** Waits until all indexes are built, and those that were dropped are gone. */
+    /** Waits until the column cache has been filled after a load that has ended. */
+    void awaitColumns() {
+        if (parts.columns != null) {
+            parts.columns.awaitFilled();
+        }
+    }
+
+    /** Waits until all indexes are built, and those that were dropped are gone or wait for the safe point. */
     public void awaitIndexes() {
         parts.indexes.await();
     }

@@ -142,9 +142,10 @@ final class NamespaceParts {
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = policies.newChangeFeeds(ports);
         DirectoryCache directories = policies.newDirectoryCache();
-        changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, journaled, mounts, numbers,
-                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, this::isRestoring);
         columns = ColumnCache.open(runner, given, options);
+        changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, journaled, mounts, numbers,
+                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, columns,
+                this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, directories, ancestors, changeSets.liveSessions,
                 changeSets.horizons, totals,
                 new AtomicReference<>(columns),

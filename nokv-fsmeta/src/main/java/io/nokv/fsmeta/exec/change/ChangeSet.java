@@ -508,6 +508,9 @@ public final class ChangeSet {
         unlocked.forEach(shared.lockWaits::changed);
         for (MountChanges mount : mounts.values()) {
             shared.totals.grew(mount.mount, mount.reads.mountName, totals);
+            if (shared.columns != null) {
+                shared.columns.grew(mount.mount, mount.reads.mountName, totals.addedInodes(mount.mount));
+            }
         }
     }
 

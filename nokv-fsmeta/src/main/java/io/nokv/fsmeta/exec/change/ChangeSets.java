@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.Anchors;
@@ -22,6 +23,7 @@ import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The factory of {@link ChangeSet}s. It holds the state that all changes of a namespace share. Thread-safe. */
 public final class ChangeSets {
@@ -42,6 +44,7 @@ public final class ChangeSets {
     final ClockSkew skew;
     final LockWaits lockWaits;
     final LedMounts led;
+    final @Nullable ColumnCache columns;
     final Predicate<NamespaceReads> isRestoring;
     public final LiveSessions liveSessions;
     public final Anchors anchors;
@@ -55,7 +58,7 @@ public final class ChangeSets {
             MountSettings settings, JournaledMounts journaled,
             Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
             AncestorCache ancestors, DirectoryCache directories, LockWaits lockWaits, LedMounts led,
-            SubtreeTotals totals,
+            SubtreeTotals totals, @Nullable ColumnCache columns,
             Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
@@ -74,6 +77,7 @@ public final class ChangeSets {
         this.lockWaits = lockWaits;
         this.led = led;
         this.totals = totals;
+        this.columns = columns;
         this.liveSessions = new LiveSessions(runner);
         this.anchors = new Anchors(runner);
         this.horizons = new Horizons(runner);

@@ -59,6 +59,7 @@ public final class ColumnCache implements AutoCloseable {
     private volatile long usedBytes;
     private volatile long sweptNanos;
     private @Nullable ColumnPersistence persistence;
+    private @Nullable ColumnWarmer warmer;
 
     private ColumnCache(TxnRunner runner, Ports ports, ExecutorOptions options, boolean hasFiles) {
         this.runner = runner;
@@ -80,6 +81,7 @@ public final class ColumnCache implements AutoCloseable {
             return null;
         }
         ColumnCache cache = new ColumnCache(runner, ports, options, stamp != null && options.columnFileBytes() > 0);
+        cache.warmer = new ColumnWarmer(cache);
         if (stamp != null && cache.files != null) {
             cache.persistence = ColumnPersistence.start(cache, cache.files, stamp);
         }
@@ -89,6 +91,16 @@ public final class ColumnCache implements AutoCloseable {
     /** Deletes the files of earlier runs from a data directory whose cache may use no disk space. The caller must have locked the directory. */
     public static void deleteAllFiles(Vfs vfs) {
         new ColumnFiles(vfs, 0, 0).deleteAll();
+    }
+
+    /** Notes that a commit of this node has added entries to a mount. After a load, the cache fills itself. */
+    public void grew(long mount, String mountName, long entries) {
+        Objects.requireNonNull(warmer).grew(mount, mountName, entries);
+    }
+
+    /** Waits for the filling that is due. */
+    public void awaitFilled() {
+        Objects.requireNonNull(warmer).await();
     }
 
     boolean servesVersion(long version) {
@@ -293,6 +305,7 @@ public final class ColumnCache implements AutoCloseable {
     /** Saves the manifest for the next start. Call it before the store closes. */
     @Override
     public void close() {
+        Objects.requireNonNull(warmer).close();
         if (persistence != null) {
             persistence.close();
         }

@@ -1,0 +1,128 @@
+package io.nokv.fsmeta.exec.column;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.ScanMemory;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.txn.View;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Fills the column cache in the background after an import or a load, so that the first scan need not read the store. It recognizes them by their
+ * transactions, which add many entries each, and starts when they have ended. Thread-safe.
+ */
+final class ColumnWarmer {
+    private static final System.Logger LOG = System.getLogger(ColumnWarmer.class.getName());
+    /** Smaller transactions are ordinary changes, so a server that never loads or scans still pays nothing for the cache. */
+    private static final int MIN_TRANSACTION_ENTRIES = 32;
+    /** Fewer new entries are scanned quickly without the cache. */
+    private static final int MIN_PAGES = 16;
+    private static final long QUIET_NANOS = 2_000_000_000L;
+    /** The pages of one step, which reads one version. */
+    private static final int PAGES_PER_STEP = 8;
+
+    /** The entries that large transactions have added to a mount since it was last filled. */
+    private static final class Growth {
+        private final String mountName;
+        private final AtomicLong entries = new AtomicLong();
+        private volatile long lastNanos;
+        /** The group at which an interrupted fill continues. Only the background task uses it. */
+        private long position;
+
+        Growth(String mountName) {
+            this.mountName = mountName;
+        }
+    }
+
+    private final ColumnCache cache;
+    private final BackgroundRounds rounds;
+    private final Map<Long, Growth> mounts = new ConcurrentSkipListMap<>();
+
+    ColumnWarmer(ColumnCache cache) {
+        this.cache = cache;
+        this.rounds = new BackgroundRounds(cache.ports.scheduler(), "column-warmer", this::round);
+    }
+
+    void grew(long mount, String mountName, long entries) {
+        if (entries >= MIN_TRANSACTION_ENTRIES) {
+            Growth growth = mounts.computeIfAbsent(mount, _ -> new Growth(mountName));
+            growth.lastNanos = cache.nowNanos();
+            long before = growth.entries.getAndAdd(entries);
+            if (!isDue(before) && isDue(before + entries)) {
+                rounds.wake();
+            }
+        }
+    }
+
+    private boolean isDue(long entries) {
+        return entries >= (long) MIN_PAGES * cache.pageRows;
+    }
+
+    private long round() {
+        long dueNanos = BackgroundRounds.NEVER;
+        for (Map.Entry<Long, Growth> mount : mounts.entrySet()) {
+            Growth growth = mount.getValue();
+            long entries = growth.entries.get();
+            if (isDue(entries) && fill(mount.getKey(), growth)) {
+                growth.entries.addAndGet(-entries);
+            }
+            if (isDue(growth.entries.get())) {
+                dueNanos = QUIET_NANOS;
+            }
+        }
+        return dueNanos;
+    }
+
+    /** Returns false if it has stopped early, because the load goes on or the cache is closing. */
+    private boolean fill(long mount, Growth growth) {
+        while (growth.position != ColumnScan.END) {
+            if (rounds.isClosed() || cache.nowNanos() - growth.lastNanos < QUIET_NANOS) {
+                // Cached chunks are skipped cheaply, and the load may change some of them.
+                growth.position = 0;
+                return false;
+            }
+            try {
+                View view = cache.runner.latest();
+                if (!cache.servesVersion(view.version())) {
+                    // A large transaction is still being converted to row versions.
+                    return false;
+                }
+                growth.position = step(new NamespaceReads(view, mount, growth.mountName), growth.position);
+            } catch (NokvException | NamespaceException e) {
+                LOG.log(Level.DEBUG, "cannot fill the column cache in the background; the next scan fills it", e);
+                break;
+            }
+            cache.ports.scheduler().makeWay();
+        }
+        growth.position = 0;
+        return true;
+    }
+
+    /** Returns the group at which to continue. */
+    private long step(NamespaceReads reads, long from) {
+        if (!cache.canGrow() || !ColumnCache.isLocal(reads.view, reads.mount, Inodes.ROOT_GROUP, ColumnScan.END)) {
+            return ColumnScan.END;
+        }
+        try (ColumnScan scan = new ColumnScan(cache, ColumnScan.hiding(reads, NamespaceReads.NONE),
+                new EntryRange(Inodes.directory(from), null, 0, null), FieldMasks.fields(ColumnCache.BASE_FIELDS),
+                new ScanMemory.Spare())) {
+            return scan.fill((long) PAGES_PER_STEP * cache.pageRows);
+        }
+    }
+
+    /** Runs the work that is due, and waits for it. */
+    void await() {
+        rounds.wake();
+        rounds.await();
+    }
+
+    void close() {
+        rounds.close();
+    }
+}
