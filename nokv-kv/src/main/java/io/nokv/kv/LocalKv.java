@@ -73,6 +73,7 @@ public final class LocalKv implements TransactionalStore {
     private final LocalStaging large;
     private final WrittenKeys written;
     private final Staging staging;
+    private final LocalRanges ranges;
     private final SpaceRecovery spaceRecovery;
     private volatile Scheduler.Timer safePointTimer;
     private volatile boolean closed;
@@ -96,6 +97,7 @@ public final class LocalKv implements TransactionalStore {
         this.changes = new ChangeLog(engine, engine);
         changes.open(before, oracle.current());
         this.safePoint = SafePoint.of(engine, scheduler);
+        this.ranges = new LocalRanges(engine, safePoint, dead);
         this.sweeper = new GarbageSweeper(engine, safePoint, this::sweepLater);
         this.scan = new GarbageScan(engine, KeyRange.ALL, safePoint, sweeper);
         this.store = new KvStore(engine, engine, dead, safePoint::ofRows, lifetimes::now);
@@ -328,6 +330,11 @@ public final class LocalKv implements TransactionalStore {
     @Override
     public Staging staging() {
         return staging;
+    }
+
+    public LocalRanges ranges() {
+        requireOpen();
+        return ranges;
     }
 
     /** Returns the row versions that are written. Those of a large transaction follow its commit; see {@link #showsSegments}. */

@@ -30,6 +30,7 @@ import io.nokv.lsm.wal.LogConsumer;
 import io.nokv.lsm.wal.WriteAheadLog;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -425,8 +426,7 @@ final class LsmEngine implements Engine {
         Snapshot held = snapshot == null ? snapshot("export") : null;
         try {
             Snapshot from = snapshot == null ? held : snapshot;
-            Export.Layout layout = new Export.Layout(tables, options.tables().compression(),
-                    options.tables().tableBytes(), ports.entropy(), shared::isClosed);
+            Export.Layout layout = exportLayout();
             Export made = ports.scheduler()
                     .offload("lsm-export",
                             () -> Export.write(descriptors, directory, target, background.newNumber(), layout, families,
@@ -440,6 +440,23 @@ final class LsmEngine implements Engine {
                 held.close();
             }
         }
+    }
+
+    @Override
+    public void ingestKeys(Family family, Range range, Iterator<byte[]> keys, byte[] value) {
+        shared.checkOpen();
+        Export made = ports.scheduler().offload("lsm-export", () -> Export.writeTemporary(descriptors, directory,
+                background.newNumber(), exportLayout(), family, range, keys, value)).await();
+        try {
+            ingest(made.directory(), Ingest.LINKED);
+        } finally {
+            made.deleteTemporary(descriptors);
+        }
+    }
+
+    private Export.Layout exportLayout() {
+        return new Export.Layout(tables, options.tables().compression(), options.tables().tableBytes(), ports.entropy(),
+                shared::isClosed);
     }
 
     @Override

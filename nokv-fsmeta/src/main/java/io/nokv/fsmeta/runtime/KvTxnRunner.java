@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.LocalStamp;
+import io.nokv.fsmeta.txn.RowRanges;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -53,6 +54,11 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     @Override
     public @Nullable LocalStamp localStamp() {
         return kv instanceof LocalKv local ? new EngineStamp(local.engine()) : null;
+    }
+
+    @Override
+    public @Nullable RowRanges rowRanges() {
+        return kv instanceof LocalKv local ? new KvRowRanges(local) : null;
     }
 
     @Override

@@ -88,6 +88,11 @@ public interface TxnRunner extends AutoCloseable {
         return null;
     }
 
+    /** Returns null unless this process alone stores the rows, in its own engine. */
+    default @Nullable RowRanges rowRanges() {
+        return null;
+    }
+
     History history();
 
     CommitLog commitLog();

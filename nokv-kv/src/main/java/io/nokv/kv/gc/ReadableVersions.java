@@ -46,6 +46,11 @@ public record ReadableVersions(Timestamp safePoint, VersionRanges kept) {
         return version >= safePoint.value() ? version : Math.min(safePoint.value(), kept.ceiling(version));
     }
 
+    /** Returns the highest readable version that is at most {@code version}, or 0. */
+    public long floor(long version) {
+        return version >= safePoint.value() ? version : kept.floor(version);
+    }
+
     public boolean contains(Timestamp version) {
         return ceiling(version.value()) == version.value();
     }

@@ -62,6 +62,13 @@ public final class VersionRanges {
         return range == lasts.length ? Long.MAX_VALUE : Math.max(version, firsts[range]);
     }
 
+    /** Returns the highest member that is at most {@code version}, or 0. */
+    public long floor(long version) {
+        int found = Arrays.binarySearch(firsts, version);
+        int range = found >= 0 ? found : -found - 2;
+        return range < 0 ? 0 : Math.min(version, lasts[range]);
+    }
+
     public VersionRanges union(VersionRanges other) {
         if (isEmpty() || other.isEmpty()) {
             return isEmpty() ? other : this;

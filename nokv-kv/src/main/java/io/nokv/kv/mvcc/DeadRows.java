@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
+import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,6 +89,7 @@ public final class DeadRows implements WriteObserver {
     private byte[][] recent = new byte[1][];
     private final List<Lesson> lessons = new ArrayList<>();
     private volatile long written;
+    private int ingestions;
     /** Of {@link #runs}, which does not know its size. */
     private int count;
     /** Deletions that nobody was told of, and the first and last key among them. */
@@ -133,6 +135,7 @@ public final class DeadRows implements WriteObserver {
     /** What is written while a scan learns. Guarded by {@link #guard}. */
     static final class Lesson {
         private final List<byte[]> missed = new ArrayList<>();
+        private boolean hasMissedIngestion;
     }
 
     /** Null when too much was written since {@code position}. The caller ends it with {@link #end}. */
@@ -166,6 +169,9 @@ public final class DeadRows implements WriteObserver {
     void learned(Lesson lesson, Run run) {
         guard.lock();
         try {
+            if (ingestions > 0 || lesson.hasMissedIngestion) {
+                return;
+            }
             TreeSet<byte[]> holes = new TreeSet<>(Bytes.ORDER);
             lesson.missed.forEach(key -> addIfWithin(run, key, holes));
             underWay.forEach(batch -> forEachRow(batch, key -> addIfWithin(run, key, holes)));
@@ -229,6 +235,31 @@ public final class DeadRows implements WriteObserver {
         for (WriteBatch.Op op : writes.ops()) {
             if (op instanceof WriteBatch.Op.Put && op.family() == Family.WRITE) {
                 action.accept(op.key());
+            }
+        }
+    }
+
+    /** Runs {@code ingestion}, which adds rows to {@code range} without a batch. No scan that may have missed them teaches a run. */
+    public void whileIngesting(Range range, Runnable ingestion) {
+        guard.lock();
+        try {
+            ingestions++;
+            List.copyOf(runs.headMap(range.to()).values()).stream()
+                    .filter(run -> Bytes.ORDER.compare(run.to, range.from()) > 0).forEach(this::forget);
+        } finally {
+            guard.unlock();
+        }
+        try {
+            ingestion.run();
+        } finally {
+            guard.lock();
+            try {
+                ingestions--;
+                lessons.forEach(lesson -> lesson.hasMissedIngestion = true);
+                // Too many for a scan that is already open to begin a lesson. The multiple keeps the next slot of the recent keys.
+                written += 2 * RECENT_KEYS;
+            } finally {
+                guard.unlock();
             }
         }
     }

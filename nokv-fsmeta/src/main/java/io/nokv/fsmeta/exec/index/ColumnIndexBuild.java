@@ -17,6 +17,8 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.RowRanges;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -35,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The writes of a pass are transactions that read at the version of the pass. A change that invalidates an entry deletes its key, even if the build
  * has not written it yet. A stale entry therefore conflicts on its own key, and the rows need no check. Only an entry that has conflicted is compared
- * with its row. The index never has a wrong entry, so an interrupted pass can be repeated. Used by one thread.
+ * with its row. The index never has a wrong entry, so an interrupted pass can be repeated.
+ *
+ * <p>A single server instead ingests a large pass at the version that it has read. The later deletion then hides a stale entry, and nothing conflicts.
+ * Used by one thread.
  */
 final class ColumnIndexBuild {
     private static final int MAX_PASS_BYTES = 32 << 20;
@@ -45,6 +50,8 @@ final class ColumnIndexBuild {
     private static final int MAX_BATCH_ENTRIES = 8_192;
     private static final int MAX_BATCH_BYTES = 512 << 10;
     private static final int MIN_BATCH_ENTRIES = 256;
+    /** Fewer entries are not worth an SSTable of their own. */
+    private static final int MIN_INGESTED_ENTRIES = 2 * MAX_BATCH_ENTRIES;
     /** A commit names only one conflict. After this many, a shorter pass at a later version is cheaper. */
     private static final int MAX_CONFLICTS = 1_024;
     private static final int MAX_CHECKED_ENTRIES = 64;
@@ -132,7 +139,11 @@ final class ColumnIndexBuild {
         boolean run() {
             byte[] next = read();
             entries.sort();
-            if (!writeEntries()) {
+            RowRanges ranges = runner.rowRanges();
+            if (ranges != null && entries.count() >= MIN_INGESTED_ENTRIES && !host.shouldStop()) {
+                // If the index is dropped meanwhile, this same worker deletes the rows afterwards.
+                ranges.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), entries.iterator(), EMPTY_ROW);
+            } else if (!writeEntries()) {
                 return false;
             }
             for (int from = 0; from < directories.size() && !host.shouldStop(); from += DIRECTORIES_PER_STEP) {

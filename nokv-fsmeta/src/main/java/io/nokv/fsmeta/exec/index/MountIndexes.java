@@ -22,6 +22,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.MountRecord.Index;
 import io.nokv.fsmeta.record.MountRecord.IndexState;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,8 @@ public final class MountIndexes {
     private static final int DELETIONS_PER_STEP = 4_096;
     private static final long BUSY_QUEUE_NANOS = 100_000_000L;
     private static final long IDLE_QUEUE_NANOS = 1_000_000_000L;
+    /** The safe point advances about this often. */
+    private static final long ERASURE_RETRY_NANOS = 60_000_000_000L;
 
     /** One transaction of some background work. */
     interface Step {
@@ -190,7 +193,7 @@ public final class MountIndexes {
         for (Index index : record.indexes()) {
             if (index.state() == IndexState.DROPPED) {
                 if (active || record.purged()) {
-                    repeat(mount, index, (m, cursor) -> clear(m, index, cursor));
+                    due = Math.min(due, delete(mount, record, index));
                 }
             } else if (active) {
                 if (index.state() == IndexState.BUILDING) {
@@ -200,6 +203,20 @@ public final class MountIndexes {
             }
         }
         return due;
+    }
+
+    /** Deletes a dropped index, or returns the nanoseconds after which to try again. */
+    private long delete(Mounts.Registered mount, MountRecord record, Index index) {
+        if (!IndexErasure.tryErase(runner, mount.mount(), record, index.id(),
+                Span.ofPrefix(prefixOf(mount.mount(), index)))) {
+            return ERASURE_RETRY_NANOS;
+        }
+        repeat(mount, index, (m, cursor) -> clear(m, index, cursor));
+        return BackgroundRounds.NEVER;
+    }
+
+    private static byte[] prefixOf(long mount, Index index) {
+        return index.isOnColumns() ? new ColumnIndexRows(mount, index).prefix() : Keys.index(mount, index.id());
     }
 
     private void build(Mounts.Registered mount, Index index) {
@@ -289,9 +306,7 @@ public final class MountIndexes {
     }
 
     private static byte @Nullable [] clear(MountChanges m, Index index, byte[] cursor) {
-        byte[] prefix = index.isOnColumns()
-                ? new ColumnIndexRows(m.mount, index).prefix()
-                : Keys.index(m.mount, index.id());
+        byte[] prefix = prefixOf(m.mount, index);
         List<byte[]> keys = new ArrayList<>();
         try (View.Rows rows = m.txn.scan(cursor.length == 0 ? prefix : cursor, Bytes.prefixEnd(prefix), false)) {
             while (keys.size() < DELETIONS_PER_STEP && rows.next()) {

@@ -6,7 +6,9 @@ import io.nokv.base.spill.OffsetSort;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The keys of index entries in one buffer, which grows while the memory budget has room. Not thread-safe. */
 final class SortedEntries implements AutoCloseable {
@@ -57,12 +59,21 @@ final class SortedEntries implements AutoCloseable {
         OffsetSort.sort(keys.array(), Integer.BYTES, offsets, count);
     }
 
+    /** Returns the keys, which must have been sorted. */
+    Iterator<byte[]> iterator() {
+        return IntStream.range(0, count).mapToObj(this::key).iterator();
+    }
+
+    private byte[] key(int index) {
+        int start = offsets[index] + Integer.BYTES;
+        return Arrays.copyOfRange(keys.array(), start, start + keys.getInt(offsets[index]));
+    }
+
     /** Returns at most {@code maxCount} keys from a position on, and stops once they have {@code maxBatchBytes}. */
     List<byte[]> batch(int from, int maxCount, int maxBatchBytes) {
         List<byte[]> batch = new ArrayList<>();
         for (int i = from, bytes = 0; i < count && batch.size() < maxCount && bytes < maxBatchBytes; i++) {
-            int start = offsets[i] + Integer.BYTES;
-            batch.add(Arrays.copyOfRange(keys.array(), start, start + keys.getInt(offsets[i])));
+            batch.add(key(i));
             bytes += batch.getLast().length;
         }
         return batch;
