@@ -96,5 +96,15 @@ class SourceTest(MountCase):
             while not waiting.done():
                 served = as_follower(report=change.Report(token=token, served=served, compared_ms=-1)).last_request
         self.assertEqual("test", waiting.result().follower)
+        problem = pb.SourceHealthInfo.Problem(path="big", message="the quota is full", fails_waits=True)
+        with ThreadPoolExecutor(1) as thread:
+            waiting = thread.submit(client.wait_for_source, "/index", timeout=120)
+            answered = 0
+            while not waiting.done():
+                health = pb.SourceHealthInfo(applied_request=answered, problems=[problem], rejected_events=2, repaired_entries=-1)
+                answered = as_follower(report=change.Report(token=token, compared_ms=-1, health=health)).last_request
+        self.assertReason("CONDITION_FAILED", waiting.result)
+        source = client.sources()[0]
+        self.assertEqual(("big", 2, None), (source.problems[0].path, source.rejected_events, source.repaired_entries))
         client.drop_source("/index")
         self.assertReason("NOT_FOUND", client.wait_for_source, "/index")

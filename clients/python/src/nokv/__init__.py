@@ -15,7 +15,7 @@ from nokv.errors import (
     PermissionDenied,
     UnknownOutcome,
 )
-from nokv.journal import Change, Consumer, Journal, Source
+from nokv.journal import Change, Consumer, Journal, Source, SourceProblem
 from nokv.model import Content, Cursor, Entry, Event, Extent, Identity, Path, ResolvedVersion, Result, Snapshot, Usage
 from nokv.sessions import Lock, Session, SessionInfo
 from nokv.steps import Condition, Step, absent, exists, unchanged
@@ -28,5 +28,5 @@ __all__ = [
     "Identity",
     "Index", "IsADirectory", "Journal", "Lock", "LockHeld", "Mount", "MountBlobStore", "NokvError", "NotADirectory", "NotFound",
     "Path", "PermissionDenied", "Quota", "Removed", "ResolvedVersion", "Restored", "Result", "Schedule", "Session", "SessionInfo",
-    "Snapshot", "Source", "Step", "Storage", "UnknownOutcome", "Usage", "Watch", "absent", "exists", "steps", "unchanged",
+    "Snapshot", "Source", "SourceProblem", "Step", "Storage", "UnknownOutcome", "Usage", "Watch", "absent", "exists", "steps", "unchanged",
 ]

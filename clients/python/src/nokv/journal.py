@@ -90,6 +90,16 @@ class Consumer:
 
 
 @dataclass(frozen=True)
+class SourceProblem:
+    """A failure that a follower has not overcome. Its path is escaped, and relative to the followed directory."""
+
+    path: str
+    message: str
+    since_ms: int
+    fails_waits: bool
+
+
+@dataclass(frozen=True)
 class Source:
     """The bucket or tree that `nokv import --follow` keeps a directory equal to. A time of 0 means never."""
 
@@ -101,11 +111,24 @@ class Source:
     caught_up_ms: int
     compared_ms: int
     problem: str
+    problems: tuple[SourceProblem, ...] = ()
+    last_event_ms: int = 0
+    rejected_events: int | None = None
+    repaired_entries: int | None = None
+    maintains_atime: bool | None = None
 
     @staticmethod
     def parse(message: pb.SourceInfo) -> Source:
+        health = message.health
+
+        def known(count: int) -> int | None:
+            return count if message.HasField("health") and count >= 0 else None
+
         return Source(message.directory, message.address, message.events, message.follower, message.active,
-                      message.caught_up_at_ms, message.compared_at_ms, message.problem)
+                      message.caught_up_at_ms, message.compared_at_ms, message.problem,
+                      tuple(SourceProblem(one.path, one.message, one.since_ms, one.fails_waits) for one in health.problems),
+                      health.last_event_at_ms, known(health.rejected_events), known(health.repaired_entries),
+                      health.maintains_atime if health.HasField("maintains_atime") else None)
 
 
 class JournalCalls(Calls):
@@ -195,19 +218,29 @@ class JournalCalls(Calls):
         self._call("ChangeSource", request, pb.SourceInfo, Repeat.NEVER)
 
     def wait_for_source(self, path: PathLike, *, complete: bool = False, timeout: float = 60.0) -> Source:
-        """Waits until a directory has the changes that its source has reported, or with `complete` all of them. Fails with TIMEOUT."""
+        """Waits until a directory has the changes that its source has reported, or with `complete` all of them.
+
+        It fails with CONDITION_FAILED if the follower has set a change aside or cannot reach the source, and otherwise with TIMEOUT.
+        """
         deadline = time.monotonic() + timeout
         request = pb.ChangeSourceRequest(mount=self.mount, directory=self._inode(path),
                                          request=pb.ChangeSourceRequest.Request(complete=complete))
         source: pb.SourceInfo | None = self._call("ChangeSource", request, pb.SourceInfo)
-        wanted, attempt = source.last_request if source else 0, 0
+        wanted, followed, attempt = source.last_request if source else 0, source.directory if source else 0, 0
         while source is not None:
             if source.served >= wanted:
                 return Source.parse(source)
+            is_answered = (source.health.compared_request if complete else source.health.applied_request) >= wanted
+            causes = [one.message for one in source.health.problems if one.fails_waits]
+            if is_answered and not causes:
+                return Source.parse(source)
+            if is_answered or source.health.failed_request >= wanted:
+                raise NokvError("CONDITION_FAILED", f"{path!r} lacks changes of its source: "
+                                                    f"{causes[0] if causes else 'the follower could not reach the source'}")
             if time.monotonic() >= deadline:
                 raise NokvError("TIMEOUT", f"{path!r} has not caught up with its source within {timeout} s: "
                                            f"{source.problem or ('its follower is busy' if source.active else 'it has no follower')}")
             attempt += 1
             time.sleep(backoff(min(attempt, 5)))
-            source = next((found for found in self._sources() if found.directory == request.directory), None)
+            source = next((found for found in self._sources() if found.directory == followed), None)
         raise NotFound("NOT_FOUND", f"{path!r} no longer follows a source")

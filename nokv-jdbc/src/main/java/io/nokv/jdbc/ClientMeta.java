@@ -89,7 +89,11 @@ final class ClientMeta extends MetaImpl {
                 return new CallOptions(0, 0, network, true);
             }
             long maxRows = keys(statement) == null ? statement.getLargeMaxRows() : 0;
-            return new CallOptions(1_000L * statement.getQueryTimeout(), maxRows, network, true);
+            StatementWarnings warnings = statement instanceof StatementWarnings.Owner owner
+                    ? owner.warnings()
+                    : new StatementWarnings();
+            warnings.clear();
+            return new CallOptions(1_000L * statement.getQueryTimeout(), maxRows, network, true, warnings::add);
         } catch (SQLException e) {
             throw new LinkFailure("08003", "the connection or statement is closed", e);
         }

@@ -9,8 +9,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URLDecoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -31,6 +34,8 @@ final class HttpExchange implements Closeable {
 
     /** Set by the last {@link #post}. */
     int status;
+    /** The notices in the headers of the last response. */
+    final List<String> notices = new ArrayList<>();
 
     /**
      * @param tls null for plain text
@@ -84,6 +89,7 @@ final class HttpExchange implements Closeable {
             throw new IOException("the server's response is not HTTP; check that the URL names the JDBC port");
         }
         status = Integer.parseInt(line.substring(9, 12));
+        notices.clear();
         boolean keep = line.startsWith("HTTP/1.1");
         long length = -1;
         boolean chunked = false;
@@ -99,6 +105,7 @@ final class HttpExchange implements Closeable {
             switch (name) {
                 case "content-length" -> length = Long.parseLong(value);
                 case "transfer-encoding" -> chunked = value.contains("chunked");
+                case "x-nokv-notice" -> notices.add(decoded(header.substring(colon + 1).trim()));
                 case "connection" -> keep = keep && !value.contains("close");
                 default -> {
                     // Of no concern.
@@ -108,6 +115,14 @@ final class HttpExchange implements Closeable {
         byte[] body = chunked ? chunks() : length >= 0 ? exactly(length) : in.readAllBytes();
         reusable = keep && (chunked || length >= 0);
         return body;
+    }
+
+    private static String decoded(String notice) throws IOException {
+        try {
+            return URLDecoder.decode(notice, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the server's response has a notice that is not URL-encoded", e);
+        }
     }
 
     private byte[] chunks() throws IOException {

@@ -149,12 +149,14 @@ final class HttpLink implements DatabaseLink {
                     connect(first == null ? 0 : RETURN_NANOS);
                 }
                 sent = true;
-                byte[] answer = exchange.post("/", headers + authorization(), body, options.networkTimeoutMillis());
+                HttpExchange used = exchange;
+                byte[] answer = used.post("/", headers + authorization(), body, options.networkTimeoutMillis());
                 if (exchange.status != 200 && exchange.status != 500 && exchange.status != 401) {
                     throw new LinkFailure("08001",
                             server + " is not a NoKV JDBC port (HTTP status " + exchange.status + ")" + USUAL_PORT,
                             null);
                 }
+                used.notices.forEach(options.notices());
                 answered = true;
                 repeated = sends > 0;
                 return WireNames.fromWire(answer);

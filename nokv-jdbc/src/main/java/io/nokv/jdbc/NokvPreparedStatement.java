@@ -15,6 +15,7 @@ import java.sql.RowId;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLType;
+import java.sql.SQLWarning;
 import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -40,8 +41,10 @@ import org.apache.calcite.avatica.remote.TypedValue;
 final class NokvPreparedStatement extends RefusingPreparedStatement
         implements
             NokvConnection.LocallyClosable,
-            GeneratedKeys.Owner {
+            GeneratedKeys.Owner,
+            StatementWarnings.Owner {
     private GeneratedKeys keys = new GeneratedKeys();
+    private final StatementWarnings warnings = new StatementWarnings();
     private final NokvConnection owner;
 
     NokvPreparedStatement(NokvConnection connection, Meta.StatementHandle h, Meta.Signature signature, int type,
@@ -132,6 +135,23 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     void setKeys(GeneratedKeys wanted) {
         keys = wanted;
+    }
+
+    @Override
+    public StatementWarnings warnings() {
+        return warnings;
+    }
+
+    @Override
+    public SQLWarning getWarnings() throws SQLException {
+        checkOpen();
+        return warnings.first();
+    }
+
+    @Override
+    public void clearWarnings() throws SQLException {
+        checkOpen();
+        warnings.clear();
     }
 
     @Override

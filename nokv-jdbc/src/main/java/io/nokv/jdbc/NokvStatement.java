@@ -3,6 +3,7 @@ package io.nokv.jdbc;
 import java.sql.BatchUpdateException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
@@ -12,9 +13,11 @@ final class NokvStatement extends AvaticaStatement
         implements
             QuotingStatement,
             NokvConnection.LocallyClosable,
-            GeneratedKeys.Owner {
+            GeneratedKeys.Owner,
+            StatementWarnings.Owner {
     private final ClientMeta client;
     private final GeneratedKeys keys = new GeneratedKeys();
+    private final StatementWarnings warnings = new StatementWarnings();
 
     NokvStatement(NokvConnection connection, Meta.StatementHandle h, int type, int concurrency, int holdability) {
         super(connection, h, type, concurrency, holdability);
@@ -121,6 +124,23 @@ final class NokvStatement extends AvaticaStatement
     @Override
     public void setPoolable(boolean poolable) throws SQLException {
         checkOpen();
+    }
+
+    @Override
+    public StatementWarnings warnings() {
+        return warnings;
+    }
+
+    @Override
+    public SQLWarning getWarnings() throws SQLException {
+        checkOpen();
+        return warnings.first();
+    }
+
+    @Override
+    public void clearWarnings() throws SQLException {
+        checkOpen();
+        warnings.clear();
     }
 
     @Override

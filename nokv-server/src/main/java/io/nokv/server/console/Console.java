@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.content.BlobOwners;
 import io.nokv.server.doctor.AclReport;
 import io.nokv.server.doctor.HistoryReport;
+import io.nokv.server.doctor.PipelineCheck;
 import io.nokv.server.http.HttpAnswer;
 import io.nokv.server.http.PageRequest;
 import io.nokv.server.http.Pages;
@@ -204,12 +205,21 @@ public final class Console implements Pages, AutoCloseable {
                         visitor.known().holds().get(), host.store()));
             case "acls" -> json(acls(request, visitor));
             case "unconfirmed" -> json(unconfirmed(visitor));
+            case "source-problems" -> json(sourceProblems(visitor));
             case "history-kept" -> json(historyKept(visitor));
             case "nodes" -> json(nodes(visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
             default -> HttpAnswer.text(404, "unknown console resource");
         };
+    }
+
+    /** Returns the open problems of all followers, for {@code nokv doctor}. */
+    private static List<String> sourceProblems(Visitor visitor) {
+        if (!visitor.administrates()) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "the problems of all followers are listed only for a superuser");
+        }
+        return PipelineCheck.openProblems(visitor.namespace());
     }
 
     /** Returns the restored mounts that release no blobs, for {@code nokv doctor}. */

@@ -55,6 +55,7 @@ public final class Doctor {
         if (runs || isNamed) {
             Server running = server.apply(config);
             found.addAll(HealthCheck.check(running));
+            found.addAll(PipelineCheck.messages(running));
             found.addAll(AclCheck.check(running));
             found.addAll(BlobCheck.check(running));
             found.addAll(HistoryReport.check(running));

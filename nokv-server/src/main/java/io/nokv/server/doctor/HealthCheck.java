@@ -50,6 +50,7 @@ final class HealthCheck {
                         "node " + node.group(1) + " has sent no heartbeat for "
                                 + Amounts.time((long) (Double.parseDouble(node.group(2)) * 1e9)),
                         "check its machine and its log; nokv cluster nodes lists all nodes")));
+        found.addAll(PipelineCheck.metrics(text));
         return found;
     }
 

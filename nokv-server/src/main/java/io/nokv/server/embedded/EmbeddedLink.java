@@ -53,7 +53,7 @@ final class EmbeddedLink implements DatabaseLink {
     }
 
     private RequestContext context(CallOptions options) {
-        return new RequestContext("", mount, options.timeoutMillis(), options.maxRows());
+        return new RequestContext("", mount, options.timeoutMillis(), options.maxRows(), null, null, options.notices());
     }
 
     @Override

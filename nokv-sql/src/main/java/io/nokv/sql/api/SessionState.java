@@ -29,6 +29,9 @@ public interface SessionState {
      */
     String set(String name, @Nullable String value, boolean local);
 
+    /** Sends a notice to the client, unless {@code client_min_messages} suppresses it. */
+    void notice(String message);
+
     ZoneId zone();
 
     boolean readOnly();

@@ -2,6 +2,7 @@ package io.nokv.sql.api;
 
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A session for callers that execute one statement at a time, as JDBC does. A statement that fails is undone, and its transaction continues. Used by
@@ -60,6 +61,9 @@ public interface SqlSession extends AutoCloseable {
      * thread.
      */
     void cancelAll();
+
+    /** Sets the receiver of the notices of statements. It is called by the thread that executes them. */
+    void sendNoticesTo(Consumer<String> receiver);
 
     boolean autoCommit();
 

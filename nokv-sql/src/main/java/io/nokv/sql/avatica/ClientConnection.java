@@ -192,6 +192,7 @@ final class ClientConnection {
     /** A request has the turn. */
     void begin(RequestContext context) {
         served = context;
+        session.sendNoticesTo(context.notices());
         touch();
         if (context.cookie() != null && context.cookie().isOfOtherSession(id, sessionTag)) {
             begun = true;

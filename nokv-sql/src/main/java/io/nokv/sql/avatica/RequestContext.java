@@ -2,6 +2,7 @@ package io.nokv.sql.avatica;
 
 import io.nokv.base.memory.Reservation;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * What a request carries beside Avatica's protocol. Immutable; bound to the flow that serves the request.
@@ -12,9 +13,10 @@ import java.util.Objects;
  * @param maxRows rows after which a query executed by this request ends; 0 for all
  * @param responseMemory receives the size of the rows in the response, and is released by the transport; null if the response is not encoded
  * @param cookie null if the request did not come over HTTP
+ * @param notices receives the notices of the statements that this request executes
  */
 public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows,
-        Reservation responseMemory, TransactionCookie cookie) {
+        Reservation responseMemory, TransactionCookie cookie, Consumer<String> notices) {
     /** No principal, no limits: what a plain call of the Java API means. */
     public static final RequestContext NONE = new RequestContext("", "", 0, 0);
 
@@ -23,6 +25,12 @@ public record RequestContext(String principal, String mount, long timeoutMillis,
     public RequestContext {
         Objects.requireNonNull(principal, "principal");
         Objects.requireNonNull(mount, "mount");
+    }
+
+    /** Creates the context of a request whose client cannot receive notices. */
+    public RequestContext(String principal, String mount, long timeoutMillis, long maxRows, Reservation responseMemory,
+            TransactionCookie cookie) {
+        this(principal, mount, timeoutMillis, maxRows, responseMemory, cookie, _ -> {});
     }
 
     /** Creates the context of a call within this process. */

@@ -4,8 +4,14 @@ import static io.nokv.sql.catalog.TableColumn.bigint;
 import static io.nokv.sql.catalog.TableColumn.text;
 import static io.nokv.sql.catalog.TableColumn.timestamp;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.json.Jsonb;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +31,48 @@ public record SourceRow(Source source, String path, long nowMillis) {
                         (_, s) -> ((SourceRow) s).lagMillis()).asNullable(),
                 timestamp("compared_at", "Time when the last complete comparison started; NULL before the first",
                         (_, s) -> of(s).comparedAtMillis() == 0 ? null : of(s).comparedAtMillis()).asNullable(),
-                text("problem", Source.MAX_TEXT_BYTES, "What the follower cannot do at present; NULL if nothing",
-                        (_, s) -> of(s).problem().isEmpty() ? null : of(s).problem()).asNullable());
+                text("problem", Source.MAX_TEXT_BYTES, "Messages of the follower's open problems; NULL if there is none",
+                        (_, s) -> of(s).problem().isEmpty() ? null : of(s).problem()).asNullable(),
+                timestamp("last_event_at", "Time when the last event arrived; NULL before the first",
+                        (_, s) -> health(s).lastEventAtMillis() == 0 ? null : health(s).lastEventAtMillis())
+                        .asNullable().asSystem(),
+                bigint("rejected_events", "Number of events that were rejected",
+                        (_, s) -> known(health(s).rejectedEvents())).asNullable().asSystem(),
+                bigint("repaired_entries", "Number of entries that the last comparison created, updated or deleted",
+                        (_, s) -> known(health(s).repairedEntries())).asNullable().asSystem(),
+                TableColumn.of("maintains_atime", Column.Type.BOOLEAN, 0, 0, true)
+                        .described("Whether the source updates access times", (_, s) -> maintainsAtime(health(s)))
+                        .asSystem(),
+                TableColumn.of("problems", Column.Type.JSONB, 0, 0, false)
+                        .described("Array of the open problems", (_, s) -> ((SourceRow) s).problems()).asSystem());
+    }
+
+    private static SourceHealth health(Object row) {
+        return of(row).health();
+    }
+
+    private static @Nullable Long known(long count) {
+        return count < 0 ? null : count;
+    }
+
+    private static @Nullable Boolean maintainsAtime(SourceHealth health) {
+        return switch (health.accessTimes()) {
+            case UNKNOWN -> null;
+            case MAINTAINED -> true;
+            case NOT_MAINTAINED -> false;
+        };
+    }
+
+    private Jsonb problems() {
+        ArrayNode all = JsonNodeFactory.instance.arrayNode();
+        for (SourceHealth.Problem problem : source.problems()) {
+            String separator = path.endsWith("/") || problem.path().isEmpty() ? "" : "/";
+            all.addObject().put("path", path + separator + problem.path().replace("\0", "\\x00"))
+                    .put("message", problem.message().replace("\0", "\\x00"))
+                    .put("since", problem.sinceMillis() == 0 ? null : Instant.ofEpochMilli(problem.sinceMillis()).toString())
+                    .put("fails_waits", problem.failsWaits());
+        }
+        return Jsonb.parse(all.toString());
     }
 
     private static Source of(Object row) {

@@ -72,6 +72,10 @@ final class ChangeRows {
         return execution.views().tables(null, execution);
     }
 
+    FollowedRows followedRows() {
+        return new FollowedRows(execution);
+    }
+
     SelectedPaths paths() {
         return SelectedPaths.of(execution);
     }

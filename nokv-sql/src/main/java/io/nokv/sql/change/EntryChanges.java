@@ -36,6 +36,7 @@ final class EntryChanges {
     private final ReturnedRows returned;
     private final ParentDirectories parents;
     private final ContentAssignments contents;
+    private final FollowedRows followed;
     private final boolean byPath;
     /** Whether the statement sets an attribute other than mtime and ctime. */
     private final boolean setsInodeRow;
@@ -53,6 +54,7 @@ final class EntryChanges {
         this.tagged = new RowSet(rows.scratch());
         this.parents = new ParentDirectories(portions);
         this.contents = new ContentAssignments(rows);
+        this.followed = rows.followedRows();
         this.byPath = change.table() == NamespaceTable.FILES;
         this.setsInodeRow = ATTRIBUTES.stream()
                 .anyMatch(column -> rows.gives(column) && !column.startsWith("mtime") && !column.startsWith("ctime"));
@@ -362,6 +364,7 @@ final class EntryChanges {
         String mount = (String) rows.known(row, "mount");
         long parent = rows.knownLong(row, "parent");
         FileName name = FileName.ofEscaped((String) rows.known(row, "name"));
+        followed.removedFrom(mount, parent);
         portions.add(EntryOrder.isDirectory(rows, row)
                 ? new Mutation.RemoveDir(mount, parent, name)
                 : new Mutation.Unlink(mount, parent, name));

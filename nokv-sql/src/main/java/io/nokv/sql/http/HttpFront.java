@@ -38,6 +38,7 @@ import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
 import io.nokv.sql.avatica.TransactionCookie;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -49,6 +50,7 @@ import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
  */
 final class HttpFront extends ChannelInboundHandlerAdapter {
     private static final String CANCEL_PATH = "/-/cancel";
+    private static final int MAX_NOTICE_CHARS = 800;
     private static final String LOGIN_PATH = "/-/login";
     /** Of one connection that sends on without waiting for answers. */
     private static final int MAX_BACKLOG = 64;
@@ -74,6 +76,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     private boolean closedForIdleness;
     /** The cookie of the request whose response is written next, or null. */
     private TransactionCookie cookie;
+    /** The last notice of that request. A batch can cause any number, and the headers of a response are limited. */
+    private volatile String notice;
 
     HttpFront(AvaticaEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -332,7 +336,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         Reservation memory = endpoint.newResponseMemory();
         cookie = new TransactionCookie(headers.get(HttpHeaderNames.COOKIE));
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
-                number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie);
+                number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie,
+ text -> notice = text.substring(0, Math.min(text.length(), MAX_NOTICE_CHARS)));
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;
@@ -425,6 +430,10 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
             response.headers().set(HttpHeaderNames.SET_COOKIE, cookie.responseHeader());
         }
         cookie = null;
+        if (notice != null) {
+            response.headers().set("X-Nokv-Notice", URLEncoder.encode(notice, StandardCharsets.UTF_8));
+            notice = null;
+        }
         HttpUtil.setContentLength(response, body.length);
         if (keepAlive && !endpoint.draining()) {
             return ctx.writeAndFlush(response);

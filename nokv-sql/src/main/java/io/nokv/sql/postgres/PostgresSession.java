@@ -77,6 +77,7 @@ final class PostgresSession implements AutoCloseable {
         this.runner = new PortalRunner(session, out);
         transaction.sendWarningsTo(
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
+        session.sendNoticesTo(message -> Reply.fields(out.buffer(), 'N', ErrorFields.notice(message)));
     }
 
     void attach(Backend backend) {

@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * A SQL session. The methods of {@link SqlSession} execute whole statements. The accessors give PostgreSQL's protocol the parts for single steps.
@@ -65,6 +66,11 @@ public final class Session implements SqlSession {
         Settings settings = Settings.defaults(options.user(), options.zone()).withAll(options.defaults())
                 .withAll(executor.userSettings()).withAll(options.settings());
         return (executor.isReplica() ? settings.asStandby() : settings).withDefaultModes();
+    }
+
+    @Override
+    public void sendNoticesTo(Consumer<String> receiver) {
+        settings.sendNoticesTo(receiver);
     }
 
     public SqlExecutor executor() {

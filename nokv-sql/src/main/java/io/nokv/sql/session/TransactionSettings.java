@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class TransactionSettings implements SessionState {
     private final List<Saved> savepoints = new ArrayList<>();
     private volatile Snapshot settings;
     private Snapshot atStart;
+    private Consumer<String> notices = _ -> {};
     /** JDBC's read-only mode. Unlike the setting, no statement can turn it off. */
     private boolean readOnlyConnection;
     /** Whether a query has fixed the modes of the transaction. */
@@ -48,6 +50,17 @@ final class TransactionSettings implements SessionState {
         this.memory = new SettingsMemory(memory, initial);
         settings = new Snapshot(initial, initial);
         atStart = settings;
+    }
+
+    void sendNoticesTo(Consumer<String> receiver) {
+        notices = receiver;
+    }
+
+    @Override
+    public void notice(String message) {
+        if (current().sendsNotices()) {
+            notices.accept(message);
+        }
     }
 
     /** Returns the settings in effect. Callable from any thread. */
