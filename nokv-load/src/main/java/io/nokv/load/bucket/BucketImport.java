@@ -15,6 +15,7 @@ import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeWriter;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,6 @@ public final class BucketImport {
     private static final int BATCHES_PER_CHUNK = 100;
 
     private final ObjectEntries objects;
-    private final BucketListing s3;
     private final S3Address source;
     private final Namespace namespace;
     private final LoadOptions options;
@@ -44,7 +44,6 @@ public final class BucketImport {
     public BucketImport(ObjectEntries objects, Namespace namespace, LoadOptions options,
             LoadCounters counters, TemporarySpace scratch, Consumer<Rejection> rejects) {
         this.objects = objects;
-        this.s3 = objects.s3();
         this.source = objects.source();
         this.namespace = namespace;
         this.options = options;
@@ -57,20 +56,22 @@ public final class BucketImport {
     /** Runs the import, and returns the number of keys that were rejected, including those before the checkpoint. */
     public long run(String mount, byte[] path) {
         String startAfter = checkpoint(TargetDirectory.existing(namespace, mount, path, true).progress());
-        BucketListing.Page page = s3.list(source, startAfter, null);
-        // A page is empty if it has only old versions and delete markers.
-        while (page.items().isEmpty() && page.nextToken() != null) {
-            page = s3.list(source, null, page.nextToken());
+        try (ParallelListing listing = objects.list(startAfter)) {
+            List<BucketListing.Item> first = listing.next();
+            if (startAfter == null && first == null && !source.key().isEmpty()) {
+                throw new InputException("there is no object below " + source + "; check the prefix");
+            }
+            return copy(first, listing, mount, path);
         }
-        if (startAfter == null && page.items().isEmpty() && !source.key().isEmpty()) {
-            throw new InputException("there is no object below " + source + "; check the prefix");
-        }
+    }
+
+    private long copy(@Nullable List<BucketListing.Item> first, ParallelListing listing, String mount, byte[] path) {
         TargetDirectory target = TargetDirectory.existing(namespace, mount, path, options.dryRun());
         PathList chunk = newChunk();
         try {
-            while (true) {
-                Iterator<PathEntry> entries = objects.of(page.items()).iterator();
-                for (BucketListing.Item object : page.items()) {
+            for (List<BucketListing.Item> page = first; page != null; page = listing.next()) {
+                Iterator<PathEntry> entries = objects.of(page).iterator();
+                for (BucketListing.Item object : page) {
                     byte[] key = objects.relativeKey(object);
                     if (mayCutBefore(key) && chunk.size() >= (long) BATCHES_PER_CHUNK * options.batch()) {
                         write(chunk, target, mount);
@@ -82,11 +83,6 @@ public final class BucketImport {
                     ObjectKeys.add(chunk, mount, key, entries.next());
                     counters.read.increment();
                 }
-                String token = page.nextToken();
-                if (token == null) {
-                    break;
-                }
-                page = s3.list(source, null, token);
             }
             write(chunk, target, mount);
         } finally {

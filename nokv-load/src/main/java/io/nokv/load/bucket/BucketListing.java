@@ -20,6 +20,9 @@ public interface BucketListing {
     /** Returns one page of the objects below a prefix: the first after {@code startAfter}, or the one that {@code token} stands for. */
     Page list(S3Address prefix, @Nullable String startAfter, @Nullable String token);
 
+    /** Returns the first common prefixes directly below a prefix and after a key, each with its final slash. It may omit any of them. */
+    List<String> prefixes(S3Address directory, String startAfter);
+
     /** Returns an object as {@link #list} shows it, or null if the bucket exists and the object does not. */
     @Nullable
     Item find(S3Address object);

@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -45,6 +46,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     private static final int KEYS_PER_STEP = 1_000;
     /** Each check is a billed request. */
     private static final long CHECK_MILLIS = 10_000;
+    private static final int MAX_REFRESHED_KEYS = 20_000;
     private static final int SORT_BYTES = 4 << 20;
     /** The memo of a source that has had a complete comparison. */
     private static final String COMPARED = "compared";
@@ -63,6 +65,10 @@ public final class BucketMirror implements Mirror, TreeSource {
     private boolean isComparing;
     /** The last key that the comparison has listed. */
     private String listedUpTo = "";
+    /** The listing of the keys after that one. It is null after a failure, and is then started again. */
+    private @Nullable ParallelListing listing;
+    /** The later keys that events have refreshed. The listing runs ahead, so it may have an older state of them. */
+    private final NavigableSet<String> refreshed = new TreeSet<>();
     /** The part of the last page whose stored keys are still to be checked. */
     private @Nullable Range unchecked;
     /** The directories that may have become empty. They outlast a failure, because their files are then gone already. */
@@ -92,6 +98,12 @@ public final class BucketMirror implements Mirror, TreeSource {
 
     @Override
     public void apply(Hints.Batch batch) {
+        if (listing != null) {
+            batch.paths().keySet().stream().filter(key -> key.compareTo(listedUpTo) > 0).forEach(refreshed::add);
+            if (refreshed.size() > MAX_REFRESHED_KEYS) {
+                closeListing();
+            }
+        }
         batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(KEYS_PER_STEP)).forEach(this::refresh);
         Map<String, Entry> moved = edits.find(batch.moves().stream().map(Hints.Move::to).toList());
         Map<String, Boolean> others = new HashMap<>(batch.paths());
@@ -232,14 +244,35 @@ public final class BucketMirror implements Mirror, TreeSource {
         }
     }
 
-    /** Writes the next objects. Each page is a new listing, because a service may serve a continued one from an earlier state. */
+    /** Writes the next objects. */
     private Range listNextPage() {
-        BucketListing.Page page = objects.s3().list(objects.source(),
-                listedUpTo.isEmpty() ? null : address(listedUpTo).key(), null);
-        while (keysOf(page.items()).stream().allMatch(String::isEmpty) && page.nextToken() != null) {
-            page = objects.s3().list(objects.source(), null, page.nextToken());
+        try {
+            if (listing == null) {
+                listing = objects.list(listedUpTo.isEmpty() ? null : address(listedUpTo).key());
+            }
+            List<BucketListing.Item> page = listing.next();
+            // The folder marker of the prefix itself has no key to continue from.
+            while (page != null && keysOf(page).last().isEmpty()) {
+                page = listing.next();
+            }
+            return writePage(page == null ? List.of() : page);
+        } catch (RuntimeException e) {
+            closeListing();
+            throw e;
         }
-        SortedSet<String> listed = keysOf(page.items());
+    }
+
+    private void closeListing() {
+        if (listing != null) {
+            listing.close();
+            listing = null;
+        }
+        refreshed.clear();
+    }
+
+    /** Writes a page. An empty one ends the listing. */
+    private Range writePage(List<BucketListing.Item> page) {
+        SortedSet<String> listed = keysOf(page);
         if (listed.isEmpty() && listedUpTo.isEmpty() && memo.isEmpty() && !edits.isEmpty(context.target().inode())) {
             throw new InputException("nothing is deleted, because there is no object below " + objects.source()
                     + "; check the prefix");
@@ -249,12 +282,16 @@ public final class BucketMirror implements Mirror, TreeSource {
         }
         isSparse = false;
         try {
-            write(page.items());
+            write(page.stream().filter(item -> !refreshed.contains(BytePaths.of(objects.relativeKey(item)))).toList());
         } finally {
             isSparse = true;
         }
         String from = listedUpTo;
-        listedUpTo = page.nextToken() == null ? "" : listed.last();
+        listedUpTo = page.isEmpty() ? "" : listed.last();
+        refreshed.headSet(listedUpTo, true).clear();
+        if (page.isEmpty()) {
+            closeListing();
+        }
         listed.add(from);
         return new Range(from, listedUpTo, listed);
     }
@@ -307,5 +344,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        closeListing();
+    }
 }

@@ -19,15 +19,18 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the objects below a prefix into entries.
  *
  * @param withMetadata whether each object's content type and user metadata are requested
  * @param withTags whether each object's tags are requested
+ * @param listRequests the number of listing requests that run at once
  */
 public record ObjectEntries(BucketListing s3, S3Address source, boolean withMetadata, boolean withTags,
-        Consumer<String> notices) {
+        int listRequests, Consumer<String> notices) {
+    public static final int DEFAULT_LIST_REQUESTS = 16;
     /** The number of requests for single objects that run at once. */
     static final int REQUESTS = 16;
 
@@ -36,6 +39,16 @@ public record ObjectEntries(BucketListing s3, S3Address source, boolean withMeta
 
     public ObjectEntries {
         source = source.asFolder();
+    }
+
+    public ObjectEntries(BucketListing s3, S3Address source, boolean withMetadata, boolean withTags,
+            Consumer<String> notices) {
+        this(s3, source, withMetadata, withTags, DEFAULT_LIST_REQUESTS, notices);
+    }
+
+    /** Starts to list the objects after a key, or all of them for null. */
+    ParallelListing list(@Nullable String startAfter) {
+        return new ParallelListing(s3, source, startAfter, listRequests);
     }
 
     boolean hasDetails() {

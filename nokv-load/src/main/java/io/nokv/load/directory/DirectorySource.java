@@ -2,29 +2,20 @@ package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.PathEntry;
-import io.nokv.load.tree.TreePaths;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a local tree depth first, with the names of each directory in byte order, and passes its entries to a {@link TreeWriter}. */
+/** Passes the entries of a {@link TreeScan} to a {@link TreeWriter}. */
 final class DirectorySource implements TreeSource {
     private static final byte[] SELF = {'.'};
-
-    /** A directory on the way to the current entry. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Level(byte[] path, Iterator<byte[]> names) {}
 
     /** The first name of a hard-linked file, and the number of its names that may still come. */
     private static final class FirstName {
@@ -41,11 +32,7 @@ final class DirectorySource implements TreeSource {
     private final Tally tally;
     private final Posix posix;
     private final LocalEntries entries;
-    private final Deque<Level> levels = new ArrayDeque<>();
     private final Map<ImportOptions.FileId, FirstName> firstNames = new HashMap<>();
-    /** The directory of the deepest level, or null. Its ancestors are closed, so a deep tree needs no more descriptors than a flat one. */
-    private Posix.@Nullable Directory opened;
-    private long device;
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
@@ -61,91 +48,50 @@ final class DirectorySource implements TreeSource {
      *
      * @throws PosixException if the top directory cannot be read
      */
-    void read(TreeWriter writer) {
-        try {
-            readTop(writer);
-            while (!levels.isEmpty()) {
-                Level level = levels.element();
-                if (level.names.hasNext()) {
-                    read(level, level.names.next(), writer);
-                } else {
-                    closeDirectory();
-                    levels.pop();
-                }
-            }
-        } finally {
-            closeDirectory();
-        }
-    }
-
-    private void readTop(TreeWriter writer) {
+    void read(TreeWriter writer, ScanThreads threads) {
         byte[] path = new byte[0];
-        Posix.Directory top = open(path);
-        FileStatus status = top.status();
-        device = status.device();
-        tally.bytes(status.size());
-        PathEntry entry = entries.entry(path, status, top, SELF);
-        enter(path);
-        isEmpty = !levels.element().names.hasNext();
-        writer.accept(entry);
-    }
-
-    private void read(Level level, byte[] name, TreeWriter writer) {
-        byte[] path = TreePaths.join(level.path, name);
         FileStatus status;
         PathEntry entry;
-        try {
-            Posix.Directory directory = open(level.path);
-            status = directory.status(name);
-            if (status.type() == FileType.DIRECTORY && options.excluded().contains(ImportOptions.FileId.of(status))) {
-                tally.excluded();
-                writer.skip(path);
-                return;
+        try (Posix.Directory top = posix.openDirectory(entries.localPath(path), true)) {
+            status = top.status();
+            entry = entries.entry(path, status, top, SELF);
+        }
+        tally.bytes(status.size());
+        tally.at(entries.localPath(path));
+        try (TreeScan scan = new TreeScan(options, entries, posix, threads, status.device())) {
+            isEmpty = scan.isEmpty();
+            writer.accept(entry);
+            for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
+                switch (item) {
+                    case TreeScan.Found found -> write(found, writer);
+                    case TreeScan.Skipped skipped -> skip(skipped, writer);
+                }
             }
-            entry = entries.entry(path, status, directory, name);
-        } catch (PosixException e) {
-            tally.note(e);
-            writer.skip(path);
-            return;
+        }
+    }
+
+    private void skip(TreeScan.Skipped skipped, TreeWriter writer) {
+        if (skipped.failure() == null) {
+            tally.excluded();
+        } else {
+            tally.note(skipped.failure());
+        }
+        writer.skip(skipped.path());
+    }
+
+    private void write(TreeScan.Found found, TreeWriter writer) {
+        PathEntry entry = found.entry();
+        if (found.failure() != null) {
+            tally.note(found.failure());
         }
         if (entry.isDirectory()) {
-            entry.isPartial = (options.oneFileSystem() && status.device() != device) || !tryEnter(path);
-        } else if (status.linkCount() > 1) {
-            entry.linkTo = firstName(path, status);
+            entry.isPartial = !found.isEntered();
+            tally.at(entries.localPath(entry.path));
+        } else if (found.status().linkCount() > 1) {
+            entry.linkTo = firstName(entry.path, found.status());
         }
-        tally.entry(status, entry.linkTo != null);
+        tally.entry(found.status(), entry.linkTo != null);
         writer.accept(entry);
-    }
-
-    private boolean tryEnter(byte[] path) {
-        closeDirectory();
-        try {
-            enter(path);
-            return true;
-        } catch (PosixException e) {
-            closeDirectory();
-            tally.note(e);
-            return false;
-        }
-    }
-
-    private void enter(byte[] path) {
-        tally.at(entries.localPath(path));
-        levels.push(new Level(path, open(path).names().iterator()));
-    }
-
-    private Posix.Directory open(byte[] path) {
-        if (opened == null) {
-            opened = posix.openDirectory(entries.localPath(path), path.length == 0);
-        }
-        return opened;
-    }
-
-    private void closeDirectory() {
-        if (opened != null) {
-            opened.close();
-            opened = null;
-        }
     }
 
     /** Returns the path of an earlier name of the same file, or null if this name is the first. */

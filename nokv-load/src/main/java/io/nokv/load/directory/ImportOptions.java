@@ -17,9 +17,13 @@ import java.util.Set;
  * @param dryRun changes nothing and reports what would be done
  * @param xattrs brings extended attributes along
  * @param locations whether each file gets its path in the source as a file:// location
+ * @param scanThreads the number of threads that read the source
  */
 public record ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
-        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations) {
+        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations, int scanThreads) {
+    /** A thread mostly waits for the file server, so there are more of them than cores. */
+    public static final int DEFAULT_SCAN_THREADS = 64;
+
     /** Which file it is, on this machine. */
     public record FileId(long device, long inode) {
         public static FileId of(FileStatus status) {
@@ -37,6 +41,12 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
         }
     }
 
+    public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
+            int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations) {
+        this(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete, dryRun, xattrs,
+                locations, DEFAULT_SCAN_THREADS);
+    }
+
     /** Brings entries and deletes none. */
     public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
             int stepsPerTransaction, int inFlight) {
@@ -45,17 +55,22 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
 
     public ImportOptions withDelete(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, value,
-                dryRun, xattrs, locations);
+                dryRun, xattrs, locations, scanThreads);
     }
 
     public ImportOptions withDryRun(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                value, xattrs, locations);
+                value, xattrs, locations, scanThreads);
     }
 
     public ImportOptions withXattrs(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                dryRun, value, locations);
+                dryRun, value, locations, scanThreads);
+    }
+
+    public ImportOptions withScanThreads(int value) {
+        return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
+                dryRun, xattrs, locations, value);
     }
 
     /** The whole of {@code source} into the root of {@code mount}. */

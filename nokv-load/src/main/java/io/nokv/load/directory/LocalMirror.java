@@ -28,8 +28,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,9 @@ public final class LocalMirror implements Mirror, TreeSource {
     /** A directory that arrived at the time {@code since}. Its sweep had ended at the time {@code swept}, which is {@link Hints#NEVER} until then. */
     private record Arrival(long since, long swept) {}
 
+    /** The names of a directory, or null if it cannot be listed or is too large. */
+    private record Listing(@Nullable List<byte[]> names, boolean isTooLarge) {}
+
     private static final Absence UNEXPLAINED = new Absence(0, Hints.NEVER);
 
     private final ImportOptions source;
@@ -70,6 +75,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final LoadOptions options;
     private final LoadCounters counters = new LoadCounters();
     private final Posix posix = Posix.open();
+    private final ScanThreads threads;
     private final LocalEntries entries;
     private final MountPoints mounts;
     private final MountTable mountTable = new MountTable();
@@ -103,7 +109,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     /** Whether a read has failed since the start of the last comparison. */
     private volatile boolean hasFailed;
     /** Whether the limit of watches was reached since the start of the last comparison, and since the start of the one before. */
-    private boolean lacksWatches;
+    private volatile boolean lacksWatches;
     private boolean lackedWatches;
     /** The top directory at the last check, and the time of that check. */
     private @Nullable FileId top;
@@ -120,8 +126,9 @@ public final class LocalMirror implements Mirror, TreeSource {
         // No directory is pruned, but an entry replaces one of another type.
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
+        this.threads = new ScanThreads(source.scanThreads(), Posix::open);
         this.mounts = new MountPoints(context.memo());
-        this.reader = new PathReader(source, entries, posix, mounts, this::unreadable);
+        this.reader = new PathReader(source, entries, posix, threads, mounts, this::unreadable);
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
         this.links = new SharedNames(edits, (path, file) -> {
             FileStatus status = status(path);
@@ -346,17 +353,26 @@ public final class LocalMirror implements Mirror, TreeSource {
         }
     }
 
-    /** Watches and lists a directory. Returns null if it cannot be listed. */
-    private @Nullable List<byte[]> names(String path) {
-        byte[] local = entries.localPath(BytePaths.bytes(path));
-        if (path.isEmpty()) {
+    /** Implements {@link Sweep.Lister}. The results end before the first further directory that is too large to be listed beside the others. */
+    private List<Optional<List<byte[]>>> names(List<String> paths) {
+        if (paths.contains("")) {
             reader.read(List.of());
             requireEntries();
         }
+        List<Listing> listings = threads.map(IntStream.range(0, paths.size()).boxed().toList(), posix,
+                (calls, i) -> list(calls, paths.get(i), i == 0 ? Long.MAX_VALUE : TreeScan.MAX_NAME_BYTES_AHEAD));
+        return listings.stream().takeWhile(listing -> !listing.isTooLarge)
+                .map(listing -> Optional.ofNullable(listing.names)).toList();
+    }
+
+    /** Watches and lists a directory. Any thread may call it. */
+    private Listing list(Posix calls, String path, long maxBytes) {
+        byte[] local = entries.localPath(BytePaths.bytes(path));
         try {
             watch(path, local);
-            try (Posix.Directory directory = posix.openDirectory(local, path.isEmpty())) {
-                return directory.names();
+            try (Posix.Directory directory = calls.openDirectory(local, path.isEmpty())) {
+                List<byte[]> names = directory.names(maxBytes);
+                return new Listing(names, names == null);
             }
         } catch (PosixException e) {
             if (path.isEmpty()) {
@@ -365,7 +381,7 @@ public final class LocalMirror implements Mirror, TreeSource {
             if (!e.vanished()) {
                 unreadable(path, String.valueOf(e.getMessage()), e.isDenied());
             }
-            return null;
+            return new Listing(null, false);
         }
     }
 
@@ -541,6 +557,7 @@ public final class LocalMirror implements Mirror, TreeSource {
         if (labels != null) {
             labels.close();
         }
+        threads.close();
         posix.close();
     }
 }

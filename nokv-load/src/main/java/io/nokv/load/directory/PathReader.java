@@ -10,10 +10,13 @@ import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PathReader {
     private static final byte[] SELF = {'.'};
     private static final byte[] PARENT = {'.', '.'};
+    private static final int NAMES_PER_TASK = 32;
 
     /** An entry of the source, with its status. */
     record Found(String path, PathEntry entry, FileStatus status) {}
@@ -34,6 +38,9 @@ final class PathReader {
      */
     record State(List<Found> found, List<String> absent, Map<String, Long> directories) {}
 
+    /** The outcome of reading one path: either the entry or a failure. */
+    private record Outcome(String path, @Nullable Found found, @Nullable PosixException failure) {}
+
     /** The receiver of the paths that cannot be read. */
     interface Failures {
         /** Reports a path. If it {@code isDenied}, the follower lacks the permission, so a retry will not help. */
@@ -45,14 +52,14 @@ final class PathReader {
     private final Posix posix;
     private final MountPoints mounts;
     private final Failures failures;
-    private String openedPath = "";
-    private Posix.@Nullable Directory opened;
+    private final ScanThreads threads;
 
-    PathReader(ImportOptions options, LocalEntries entries, Posix posix, MountPoints mounts,
+    PathReader(ImportOptions options, LocalEntries entries, Posix posix, ScanThreads threads, MountPoints mounts,
             Failures failures) {
         this.options = options;
         this.entries = entries;
         this.posix = posix;
+        this.threads = threads;
         this.mounts = mounts;
         this.failures = failures;
     }
@@ -62,46 +69,83 @@ final class PathReader {
         SortedSet<String> all = new TreeSet<>(BytePaths.DEPTH_FIRST);
         paths.forEach(path -> BytePaths.addWithAncestors(path, all));
         State state = new State(new ArrayList<>(), new ArrayList<>(), new HashMap<>());
-        try {
-            Posix.Directory top = open("");
+        try (Posix.Directory top = open(posix, "")) {
             FileStatus status = top.status();
             if (mounts.isUnmounted("", status, top.status(PARENT).device())) {
                 throw new InputException(unmounted(""));
             }
             add(state, new Found("", entries.entry(new byte[0], status, top, SELF), status), true);
-            all.forEach(path -> read(path, state));
-        } finally {
-            close();
         }
+        // A level is read concurrently, once the one above has shown which of its paths are directories.
+        Map<Long, List<String>> levels = new TreeMap<>();
+        all.forEach(path -> levels.computeIfAbsent(path.chars().filter(c -> c == '/').count(), _ -> new ArrayList<>())
+                .add(path));
+        for (List<String> level : levels.values()) {
+            threads.map(siblings(level, state), posix, this::read)
+                    .forEach(outcomes -> outcomes.forEach(outcome -> accept(outcome, state)));
+        }
+        state.found.sort(Comparator.comparing(Found::path, BytePaths.DEPTH_FIRST));
         return state;
     }
 
-    private void read(String path, State state) {
-        Long device = state.directories.get(BytePaths.parent(path));
-        if (device == null) {
-            return;
+    /** Returns the paths whose parents are mirrored, in short lists that each have one parent. */
+    private static List<List<String>> siblings(List<String> level, State state) {
+        List<List<String>> groups = new ArrayList<>();
+        String current = null;
+        for (String path : level) {
+            String parent = BytePaths.parent(path);
+            if (state.directories.containsKey(parent)) {
+                if (!parent.equals(current) || groups.getLast().size() == NAMES_PER_TASK) {
+                    groups.add(new ArrayList<>());
+                    current = parent;
+                }
+                groups.getLast().add(path);
+            }
         }
+        return groups;
+    }
+
+    private List<Outcome> read(Posix calls, List<String> siblings) {
+        try (Posix.Directory parent = open(calls, BytePaths.parent(siblings.getFirst()))) {
+            return siblings.stream().map(path -> read(parent, path)).toList();
+        } catch (PosixException e) {
+            return siblings.stream().map(path -> new Outcome(path, null, e)).toList();
+        }
+    }
+
+    private Outcome read(Posix.Directory parent, String path) {
         byte[] name = BytePaths.name(path).bytes();
         try {
-            Posix.Directory parent = open(BytePaths.parent(path));
             FileStatus status = parent.status(name);
-            boolean isDirectory = status.type() == FileType.DIRECTORY;
-            if (isDirectory && options.excluded().contains(FileId.of(status))) {
-                return;
-            }
-            if (isDirectory && !options.oneFileSystem() && mounts.isUnmounted(path, status, device)) {
-                failures.unreadable(path, unmounted(path), false);
-                return;
-            }
-            add(state, new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name), status),
-                    isDirectory && (!options.oneFileSystem() || status.device() == device));
+            return new Outcome(path, new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name), status),
+                    null);
         } catch (PosixException e) {
-            if (e.vanished()) {
-                state.absent.add(path);
-            } else {
-                failures.unreadable(path, String.valueOf(e.getMessage()), e.isDenied());
-            }
+            return new Outcome(path, null, e);
         }
+    }
+
+    private void accept(Outcome outcome, State state) {
+        if (outcome.found != null) {
+            accept(outcome.found, state);
+        } else if (outcome.failure != null && outcome.failure.vanished()) {
+            state.absent.add(outcome.path);
+        } else if (outcome.failure != null) {
+            failures.unreadable(outcome.path, String.valueOf(outcome.failure.getMessage()), outcome.failure.isDenied());
+        }
+    }
+
+    private void accept(Found found, State state) {
+        long device = Objects.requireNonNull(state.directories.get(BytePaths.parent(found.path)));
+        FileStatus status = found.status;
+        boolean isDirectory = status.type() == FileType.DIRECTORY;
+        if (isDirectory && options.excluded().contains(FileId.of(status))) {
+            return;
+        }
+        if (isDirectory && !options.oneFileSystem() && mounts.isUnmounted(found.path, status, device)) {
+            failures.unreadable(found.path, unmounted(found.path), false);
+            return;
+        }
+        add(state, found, isDirectory && (!options.oneFileSystem() || status.device() == device));
     }
 
     private static void add(State state, Found found, boolean descends) {
@@ -117,19 +161,7 @@ final class PathReader {
                 + " gone for good, call drop_source and start the follower again";
     }
 
-    private Posix.Directory open(String path) {
-        if (opened == null || !path.equals(openedPath)) {
-            close();
-            opened = posix.openDirectory(entries.localPath(BytePaths.bytes(path)), path.isEmpty());
-            openedPath = path;
-        }
-        return opened;
-    }
-
-    private void close() {
-        if (opened != null) {
-            opened.close();
-            opened = null;
-        }
+    private Posix.Directory open(Posix calls, String path) {
+        return calls.openDirectory(entries.localPath(BytePaths.bytes(path)), path.isEmpty());
     }
 }

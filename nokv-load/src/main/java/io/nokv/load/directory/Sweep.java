@@ -12,12 +12,13 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Produces the paths below some directories in short slices: those that the source has, and those that only the namespace has. */
 final class Sweep {
     private static final int SLICE = 2_000;
+    private static final int DIRECTORIES_PER_CALL = 64;
 
     /**
      * Paths to look at.
@@ -27,19 +28,24 @@ final class Sweep {
      */
     record Slice(List<String> directories, List<String> children, long since) {}
 
+    /** The listing of the source's directories. */
+    interface Lister {
+        /** Lists the first of these directories, and as many more as is cheap. Each result has the names in byte order, or is empty after a failure. */
+        List<Optional<List<byte[]>>> names(List<String> directories);
+    }
+
     private record Pending(String path, long since) {}
 
     private record Listed(Pending directory, Iterator<byte[]> names) {}
 
     private final TreeEdits edits;
-    private final Function<String, @Nullable List<byte[]>> source;
+    private final Lister source;
     /** The oldest comes first. */
     private final Deque<Pending> pending = new ArrayDeque<>();
     private final Deque<Listed> listed = new ArrayDeque<>();
     private @Nullable Slice current;
 
-    /** @param source returns the names of a directory in byte order, or null if it cannot be listed */
-    Sweep(TreeEdits edits, Function<String, @Nullable List<byte[]>> source) {
+    Sweep(TreeEdits edits, Lister source) {
         this.edits = edits;
         this.source = source;
     }
@@ -87,12 +93,14 @@ final class Sweep {
         Map<String, List<byte[]>> ofSource = new LinkedHashMap<>();
         int taken = 0;
         int size = 0;
-        for (Iterator<Pending> next = pending.iterator(); next.hasNext() && size < SLICE; taken++) {
-            String path = next.next().path;
-            List<byte[]> names = source.apply(path);
-            size += 1 + (names == null ? 0 : names.size());
-            if (names != null) {
-                ofSource.put(path, names);
+        while (taken < pending.size() && size < SLICE) {
+            List<String> paths = pending.stream().skip(taken).limit(DIRECTORIES_PER_CALL).map(Pending::path).toList();
+            Iterator<String> next = paths.iterator();
+            for (Optional<List<byte[]>> names : source.names(paths)) {
+                String path = next.next();
+                names.ifPresent(found -> ofSource.put(path, found));
+                size += 1 + names.map(List::size).orElse(0);
+                taken++;
             }
         }
         Map<String, List<byte[]>> onlyStored = new LinkedHashMap<>();

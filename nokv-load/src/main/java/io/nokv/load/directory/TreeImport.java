@@ -13,12 +13,14 @@ import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
 public final class TreeImport {
     private final Namespace namespace;
     private final ImportOptions options;
     private final TemporarySpace scratch;
+    private final Supplier<Posix> opener;
     private volatile Tally tally = new Tally();
 
     public TreeImport(Namespace namespace, ImportOptions options) {
@@ -26,6 +28,12 @@ public final class TreeImport {
     }
 
     public TreeImport(Namespace namespace, ImportOptions options, TemporarySpace scratch) {
+        this(namespace, options, scratch, Posix::open);
+    }
+
+    /** Creates an import whose threads each read the source through a result of {@code opener}. */
+    public TreeImport(Namespace namespace, ImportOptions options, TemporarySpace scratch, Supplier<Posix> opener) {
+        this.opener = opener;
         this.scratch = scratch;
         this.namespace = namespace;
         this.options = options;
@@ -77,7 +85,7 @@ public final class TreeImport {
 
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
-        try (Posix posix = Posix.open()) {
+        try (Posix posix = opener.get(); ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
             DirectorySource source = new DirectorySource(options, tally, posix);
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (MovedLabels labels = new MovedLabels(edits, keepsLabels ? namespace.readVersion() : 0,
@@ -86,7 +94,7 @@ public final class TreeImport {
                     source.keepLabels(labels);
                 }
                 try (TreeWriter writer = new TreeWriter(namespace, target, writing, source, counters)) {
-                    source.read(writer);
+                    source.read(writer, threads);
                     writer.finish();
                 } catch (NamespaceException e) {
                     if (e.reason() == Reason.QUOTA_EXCEEDED && labels.keepsAny()) {

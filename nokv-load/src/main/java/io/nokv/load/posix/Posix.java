@@ -14,11 +14,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads metadata of files by exact byte names. Owns native buffers; one thread at a time; close it. */
 public final class Posix implements AutoCloseable {
     /** The longest path a call takes, with its NUL. */
     public static final int MAX_PATH_BYTES = 4096;
+
+    /** The memory that a name in a list takes beyond its bytes. */
+    public static final int NAME_OVERHEAD_BYTES = 32;
 
     /** The longest target of a symlink. */
     private static final int MAX_TARGET_BYTES = 4096;
@@ -57,10 +63,19 @@ public final class Posix implements AutoCloseable {
     private MemorySegment xattrValue;
     private MemorySegment xattrName;
 
-    private Posix() {}
+    private final Consumer<byte[]> beforeStatus;
+
+    private Posix(Consumer<byte[]> beforeStatus) {
+        this.beforeStatus = beforeStatus;
+    }
 
     /** UNSUPPORTED_VERSION on a system that is not 64-bit Linux. */
     public static Posix open() {
+        return open(_ -> {});
+    }
+
+    /** Opens an instance that passes the name to {@code beforeStatus} before each statx, with which a measurement adds the latency of a file server. */
+    public static Posix open(Consumer<byte[]> beforeStatus) {
         String system = System.getProperty("os.name");
         String architecture = System.getProperty("os.arch");
         if (!system.equals("Linux") || !(architecture.equals("amd64") || ARM)) {
@@ -68,11 +83,12 @@ public final class Posix implements AutoCloseable {
                     "importing a directory tree requires Linux on x86-64 or aarch64, but this is " + system + " on "
                             + architecture);
         }
-        return new Posix();
+        return new Posix(beforeStatus);
     }
 
     private interface NameSink {
-        void take(byte[] name, int type);
+        /** Returns whether to go on. */
+        boolean take(byte[] name, int type);
     }
 
     /** An open directory. Close it. */
@@ -87,8 +103,21 @@ public final class Posix implements AutoCloseable {
 
         /** The names in it but "." and "..", in order of unsigned bytes. Call this or {@link #count}, once. */
         public List<byte[]> names() {
+            return Objects.requireNonNull(names(Long.MAX_VALUE));
+        }
+
+        /** Returns the same as {@link #names()}, or null if that takes more memory than {@code maxBytes}. */
+        public @Nullable List<byte[]> names(long maxBytes) {
             List<byte[]> names = new ArrayList<>();
-            readAll((name, _) -> names.add(name));
+            long[] bytes = {0};
+            readAll((name, _) -> {
+                names.add(name);
+                bytes[0] += NAME_OVERHEAD_BYTES + name.length;
+                return bytes[0] <= maxBytes;
+            });
+            if (bytes[0] > maxBytes) {
+                return null;
+            }
             names.sort(Arrays::compareUnsigned);
             return names;
         }
@@ -101,6 +130,7 @@ public final class Posix implements AutoCloseable {
                 if (type == DT_DIRECTORY) {
                     into.add(name);
                 }
+                return true;
             });
             return count[0];
         }
@@ -115,8 +145,8 @@ public final class Posix implements AutoCloseable {
                     byte[] found = nameAt(at + DIRENT_NAME_OFFSET);
                     boolean self = found.length == 1 && found[0] == '.';
                     boolean parent = found.length == 2 && found[0] == '.' && found[1] == '.';
-                    if (!self && !parent) {
-                        sink.take(found, entries.get(ValueLayout.JAVA_BYTE, at + DIRENT_TYPE_OFFSET));
+                    if (!self && !parent && !sink.take(found, entries.get(ValueLayout.JAVA_BYTE, at + DIRENT_TYPE_OFFSET))) {
+                        return;
                     }
                 }
             }
@@ -265,6 +295,7 @@ public final class Posix implements AutoCloseable {
 
     /** @param within the path of {@code directory}, for messages; or null */
     private FileStatus status(int directory, byte[] within, byte[] file, int flags) {
+        beforeStatus.accept(file);
         put(file);
         try {
             int result = (int) LibC.STATX.invokeExact(callState, directory, path, flags, STATX_BASIC_STATS, status);

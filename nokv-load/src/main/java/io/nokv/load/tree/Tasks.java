@@ -30,7 +30,7 @@ public final class Tasks {
     }
 
     /** Returns the result of a task, or rethrows its failure. */
-    static <T> T await(Future<T> task) {
+    public static <T> T await(Future<T> task) {
         try {
             return task.get();
         } catch (ExecutionException e) {

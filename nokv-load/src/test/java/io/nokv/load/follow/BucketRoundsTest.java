@@ -1,28 +1,34 @@
 package io.nokv.load.follow;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.load.bucket.BucketListing;
 import io.nokv.load.bucket.BucketMirror;
+import io.nokv.load.bucket.MemoryBucket;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.bucket.S3Address;
+import io.nokv.load.bucket.S3Events;
+import io.nokv.load.input.InputException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,36 +40,8 @@ class BucketRoundsTest {
     private static final String MOUNT = "live";
     private static final long ROOT = Namespace.ROOT_INODE;
 
-    /** A bucket whose listing has one page. */
-    private record MemoryBucket(NavigableMap<String, Long> sizes) implements BucketListing {
-        @Override
-        public Page list(S3Address prefix, String startAfter, String token) {
-            return new Page(sizes.keySet().stream().map(key -> find(new S3Address("b", key))).toList(), null);
-        }
-
-        @Override
-        public Item find(S3Address object) {
-            Long size = sizes.get(object.key());
-            return size == null ? null : new Item(object.key(), size, Instant.EPOCH, "e" + size, null, null);
-        }
-
-        @Override
-        public boolean hasObjects(S3Address prefix) {
-            return sizes.keySet().stream().anyMatch(key -> key.startsWith(prefix.key()));
-        }
-
-        @Override
-        public Metadata metadata(String bucket, Item object) {
-            return new Metadata(null, Map.of());
-        }
-
-        @Override
-        public Map<String, String> tags(String bucket, Item object) {
-            return Map.of();
-        }
-    }
-
-    private final NavigableMap<String, Long> objects = new ConcurrentSkipListMap<>(Map.of("a/old", 60L));
+    private final MemoryBucket bucket = new MemoryBucket(2);
+    private final NavigableMap<String, Long> objects = bucket.sizes;
     private final Hints hints = new Hints();
     private NamespaceUnderTest database;
     private Namespace namespace;
@@ -72,6 +50,7 @@ class BucketRoundsTest {
 
     @BeforeEach
     void follow() {
+        objects.put("a/old", 60L);
         database = TestStore.KV.namespace();
         namespace = database.namespace();
         TargetDirectory target = TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false);
@@ -83,11 +62,11 @@ class BucketRoundsTest {
         Mirror.Context context = new Mirror.Context(namespace, target, options, hints, new Problems(), "");
         rounds = new Rounds(
                 new BucketMirror(
-                        new ObjectEntries(new MemoryBucket(objects), new S3Address("b", ""), false, false, _ -> {}),
+                        new ObjectEntries(bucket, new S3Address("b", ""), true, false, _ -> {}),
                         context, LocalFile.temporarySpace()),
                 lease, context, new Follower.Settings(MOUNT, "/", "s3://b/", "stdin", "f", 3_600_000, 60_000, options),
                 _ -> {});
-        rounds.next();
+        assertNull(obstacle(true));
         assertEquals(List.of("a/old"), keys());
     }
 
@@ -103,6 +82,17 @@ class BucketRoundsTest {
                         new TreeRange(new byte[0], new byte[0], new byte[0], TreeRange.Directories.EMPTY), List.of(),
                         100, 0)
                 .items().stream().map(item -> BytePaths.of(item.key())).toList();
+    }
+
+    private Source state() {
+        return namespace.sources().list(MOUNT, 0).getFirst();
+    }
+
+    /** Runs rounds until a new request is answered, and returns why it fails, or null. */
+    private String obstacle(boolean isComplete) {
+        long request = namespace.sources().change(MOUNT, ROOT, new SourceChange.Request(isComplete)).requests().last();
+        Await.until("the follower's answer", () -> rounds.next() && state().isAnswered(request, isComplete));
+        return state().obstacle(request, isComplete, "");
     }
 
     private void assertEqualAtTheEnd() {
@@ -142,5 +132,65 @@ class BucketRoundsTest {
         objects.put("a/new", objects.remove("a/old"));
         hints.add("a/new", false);
         assertEqualAtTheEnd();
+    }
+
+    @Test
+    void anObjectWhoseHeadIsDeniedIsSetAside() {
+        objects.putAll(Map.of("a/before", 1L, "a/secret", 1L, "a/then", 1L, "b//odd", 1L));
+        bucket.onRequest = request -> {
+            if (request.equals("head a/secret")) {
+                throw new InputException("cannot read s3://b/a/secret: HTTP 403");
+            }
+        };
+        assertEquals("cannot read s3://b/a/secret: HTTP 403", obstacle(true));
+        assertEquals(List.of("a/before", "a/old", "a/secret", "a/then"), keys());
+        assertEquals(List.of("a/secret", "b//odd"), state().problems().stream().map(SourceHealth.Problem::path).toList());
+
+        bucket.onRequest = _ -> {};
+        assertNull(obstacle(false));
+        assertEquals(List.of("b//odd"), state().problems().stream().map(SourceHealth.Problem::path).toList());
+    }
+
+    @Test
+    void anOutageIsReportedBesideAnOddKeyAndFailsAWait() {
+        objects.put("b//odd", 1L);
+        assertNull(obstacle(true));
+        bucket.onRequest = _ -> {
+            throw new InputException("the service is down");
+        };
+        assertEquals("the service is down", obstacle(false));
+        assertTrue(state().problem().matches("the service is down; cannot load the key .*"), state().problem());
+
+        bucket.onRequest = _ -> {};
+        assertNull(obstacle(false));
+        assertEquals(1, state().problems().size());
+    }
+
+    @Test
+    void aKeyFromEventBridgeIsCheckedInBothForms() {
+        objects.putAll(Map.of("c++/main.cc", 1L, "a b", 1L, "100%", 1L));
+        S3Events events = new S3Events(new S3Address("b", ""), hints);
+        for (String key : List.of("c++/main.cc", "a+b", "100%")) {
+            assertTrue(events.accept(
+                    ("{\"detail\": {\"bucket\": {\"name\": \"b\"}, \"object\": {\"key\": \"" + key + "\"}}}").getBytes(UTF_8)));
+        }
+        bucket.onRequest = request -> assertFalse(request.startsWith("list"), "a comparison has run");
+        assertNull(obstacle(false));
+        assertEquals(List.copyOf(objects.keySet()), keys());
+    }
+
+    @Test
+    void aPageThatWasListedAheadUndoesNoLaterEvent() {
+        objects.putAll(Map.of("b", 1L, "c", 1L, "d", 1L, "e", 1L));
+        assertNull(obstacle(true));
+        AtomicBoolean isListed = new AtomicBoolean();
+        bucket.onPage = page -> isListed.set(page.nextToken() == null);
+        hints.lose();
+        rounds.next();
+        Await.until("the last page is listed", isListed::get);
+        objects.remove("e");
+        hints.add("e", false);
+        assertNull(obstacle(false));
+        assertEquals(List.copyOf(objects.keySet()), keys());
     }
 }

@@ -5,6 +5,7 @@ import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
@@ -43,6 +45,19 @@ final class S3Listing implements BucketListing {
         return ((startAfter == null && token == null) ? checkVersioning(prefix) : isVersioned(prefix))
                 ? versions(prefix, startAfter, token, null)
                 : objects(prefix, startAfter, token, null);
+    }
+
+    /** A policy or a service may reject the delimiter. The caller then lists serially, and reports any failure that affects that. */
+    @Override
+    public List<String> prefixes(S3Address directory, String startAfter) {
+        try {
+            return retries.run(directory,
+                    () -> client.listObjectsV2(list -> list.bucket(directory.bucket()).prefix(directory.key())
+                            .delimiter("/").encodingType(EncodingType.URL).startAfter(startAfter)))
+                    .commonPrefixes().stream().map(CommonPrefix::prefix).toList();
+        } catch (InputException _) {
+            return List.of();
+        }
     }
 
     private boolean isVersioned(S3Address prefix) {

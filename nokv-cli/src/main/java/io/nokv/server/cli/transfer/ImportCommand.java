@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -44,6 +45,8 @@ import picocli.CommandLine.Parameters;
                         "         nokv import s3://photos/2026 --path /photos",
                         "         nokv import /data/sets --path /live --follow --addr 127.0.0.1:8090"})
 public final class ImportCommand implements Callable<Integer> {
+    private static final int MAX_SCAN_THREADS = 256;
+
     private final Terminal terminal;
 
     @Parameters(paramLabel = "SRC", description = "The source directory, or s3://BUCKET/PREFIX.")
@@ -77,6 +80,10 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--tags", description = "Also imports the tags of each object, with one request per object.")
     private boolean tags;
 
+    @Option(names = "--scan-threads", paramLabel = "N", description = "The number of concurrent reads of the source, 1 to 256. Default: 64 for a directory, 16 for a "
+            + "bucket.")
+    private Integer scanThreads;
+
     @Mixin
     private FollowArguments follow;
 
@@ -96,6 +103,10 @@ public final class ImportCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LoadOptions limits = write.options(true);
+        if (scanThreads != null && (scanThreads < 1 || scanThreads > MAX_SCAN_THREADS)) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--scan-threads must be between 1 and " + MAX_SCAN_THREADS + ", not " + scanThreads);
+        }
         follow.events(S3Address.matches(source));
         if (follow.follow && (where.address() == null || write.dryRun || write.json || write.rejects != null)) {
             throw new CommandFailure(ExitCode.USAGE,
@@ -120,7 +131,8 @@ public final class ImportCommand implements Callable<Integer> {
                             : source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
                     leftOut(embedded ? where.dataDirectory() : null), limits.batch(), limits.inFlight(),
-                    limits.delete(), dryRun, xattrs, locations);
+                    limits.delete(), dryRun, xattrs, locations,
+ Objects.requireNonNullElse(scanThreads, ImportOptions.DEFAULT_SCAN_THREADS));
             if (follow.follow) {
                 return new FollowRun(terminal, follow, write, open.namespace(), options.mount(), path)
                         .ofDirectory(options, source);
@@ -153,6 +165,7 @@ public final class ImportCommand implements Callable<Integer> {
         try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate(); S3Arguments _ = s3) {
             String into = mount == null ? where.config().mount() : mount;
             ObjectEntries objects = new ObjectEntries(s3.connection(terminal).listing(), bucket, metadata, tags,
+ Objects.requireNonNullElse(scanThreads, ObjectEntries.DEFAULT_LIST_REQUESTS),
                     notice -> StatusLine.print(terminal, notice));
             return follow.follow
                     ? new FollowRun(terminal, follow, write, open.namespace(), into, path).ofBucket(objects, s3)

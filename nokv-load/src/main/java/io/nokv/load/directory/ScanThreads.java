@@ -1,0 +1,58 @@
+package io.nokv.load.directory;
+
+import io.nokv.load.posix.Posix;
+import io.nokv.load.tree.Tasks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The threads that read a file system, each with its own {@link Posix}. They are platform threads, because a native call would pin the carrier of a
+ * virtual one. Idle threads end.
+ */
+final class ScanThreads implements AutoCloseable {
+    private static final long IDLE_SECONDS = 10;
+    private static final ScopedValue<Posix> POSIX = ScopedValue.newInstance();
+
+    private final ThreadPoolExecutor pool;
+
+    ScanThreads(int count, Supplier<Posix> opener) {
+        pool = new ThreadPoolExecutor(count, count, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+                worker -> Thread.ofPlatform().daemon().name("nokv-scan").unstarted(() -> {
+                    try (Posix posix = opener.get()) {
+                        ScopedValue.where(POSIX, posix).run(worker);
+                    }
+                }));
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    int count() {
+        return pool.getMaximumPoolSize();
+    }
+
+    void execute(Consumer<Posix> task) {
+        pool.execute(() -> task.accept(POSIX.get()));
+    }
+
+    /** Applies a function to all inputs concurrently, and rethrows the first failure. A single input runs on the caller's thread, with {@code own}. */
+    <T, R> List<R> map(List<T> inputs, Posix own, BiFunction<Posix, T, R> function) {
+        if (inputs.size() == 1) {
+            return List.of(function.apply(own, inputs.getFirst()));
+        }
+        List<Future<R>> results = new ArrayList<>();
+        inputs.forEach(input -> results.add(pool.submit(() -> function.apply(POSIX.get(), input))));
+        return results.stream().map(Tasks::await).toList();
+    }
+
+    /** Starts no further task. It does not wait, because a call to an unreachable file server may never return. */
+    @Override
+    public void close() {
+        pool.shutdownNow();
+    }
+}

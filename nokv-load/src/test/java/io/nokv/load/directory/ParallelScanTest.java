@@ -1,0 +1,162 @@
+package io.nokv.load.directory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.tree.BytePaths;
+import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A tree is read by a bounded number of threads and with bounded memory, and a failed read deletes nothing. */
+@Tag(Tier.SYSTEM)
+class ParallelScanTest {
+    private static final String MOUNT = "scanned";
+    private static final int THREADS = 8;
+
+    @TempDir
+    private Path source;
+
+    private record Weighed(long bytes) implements ReadAhead.Result {}
+
+    private void create(String directory, int files, String prefix) throws IOException {
+        Path parent = Files.createDirectories(source.resolve(directory));
+        for (int i = 0; i < files; i++) {
+            Files.createFile(parent.resolve(prefix + i));
+        }
+    }
+
+    private ImportOptions options(int threads) {
+        return ImportOptions.of(source.toString().getBytes(UTF_8), MOUNT).withDelete(true).withScanThreads(threads);
+    }
+
+    private List<String> scan(int count, Consumer<byte[]> beforeStatus) {
+        List<String> paths = new ArrayList<>();
+        try (Posix posix = Posix.open(beforeStatus);
+                ScanThreads threads = new ScanThreads(count, () -> Posix.open(beforeStatus));
+                TreeScan scan = new TreeScan(options(count), new LocalEntries(options(count), (_, _) -> {}), posix,
+                        threads, 0)) {
+            for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
+                paths.add(BytePaths.of(((TreeScan.Found) item).entry().path));
+            }
+        }
+        return paths;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, THREADS})
+    void entriesArriveDepthFirst(int threads) throws IOException {
+        for (String directory : List.of("a", "a/f10d", "a/f10d/x", "a-b", "a.b/c", "a0")) {
+            create(directory, 150, "f");
+        }
+        // Its names exceed what is listed ahead.
+        create("a/large", 4_200, "n".repeat(230));
+        try (Stream<Path> all = Files.walk(source)) {
+            assertEquals(all.skip(1).map(path -> source.relativize(path).toString()).sorted(BytePaths.DEPTH_FIRST).toList(),
+                    scan(threads, _ -> {}));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20})
+    void manyDirectoriesOrOneLargeOneAreReadConcurrently(int directories) throws IOException {
+        for (int i = 0; i < directories; i++) {
+            create("d" + i, 1_000 / directories, "f");
+        }
+        Set<Thread> readers = ConcurrentHashMap.newKeySet();
+        AtomicInteger running = new AtomicInteger();
+        AtomicInteger peak = new AtomicInteger();
+        scan(THREADS, name -> {
+            if (name[0] == 'f') {
+                readers.add(Thread.currentThread());
+                peak.accumulateAndGet(running.incrementAndGet(), Math::max);
+                Await.until("the other threads read too", () -> readers.size() >= THREADS - 1);
+                running.decrementAndGet();
+            }
+        });
+        assertTrue(peak.get() >= THREADS - 1 && peak.get() <= THREADS, "concurrent calls: " + peak);
+    }
+
+    @Test
+    void theResultsThatWaitForTheConsumerAreBounded() {
+        AtomicInteger finished = new AtomicInteger();
+        try (Posix posix = Posix.open();
+                ScanThreads threads = new ScanThreads(THREADS, Posix::open);
+                ReadAhead<Weighed> ahead = new ReadAhead<>(threads, 20)) {
+            List<ReadAhead<Weighed>.Read> reads = IntStream.range(0, 2_000)
+                    .mapToObj(i -> ahead.new Read("%04d".formatted(i).getBytes(UTF_8), false, _ -> {
+                        finished.incrementAndGet();
+                        return new Weighed(1);
+                    })).toList();
+            ahead.add(reads);
+            Await.until("the budget is used", () -> finished.get() >= 20);
+            for (int taken = 0; taken < reads.size(); taken++) {
+                assertTrue(finished.get() - taken <= 20 + THREADS, "results ahead: " + (finished.get() - taken));
+                ahead.take(reads.get(taken), posix);
+            }
+        }
+    }
+
+    @Test
+    void aDirectoryThatCannotBeReadKeepsItsEntries() throws IOException {
+        create("a", 1, "trigger");
+        create("z", 200, "f");
+        try (NamespaceUnderTest database = TestStore.KV.namespace()) {
+            Namespace namespace = database.namespace();
+            new TreeImport(namespace, options(THREADS)).run();
+            long inodes = namespace.quota(MOUNT, Namespace.ROOT_INODE).usedInodes();
+
+            assertThrows(IllegalStateException.class, new TreeImport(namespace, options(THREADS),
+                    LocalFile.temporarySpace(), () -> Posix.open(name -> {
+                        if (BytePaths.of(name).equals("f99")) {
+                            throw new IllegalStateException("the thread has failed");
+                        }
+                    }))::run);
+            assertEquals(inodes, namespace.quota(MOUNT, Namespace.ROOT_INODE).usedInodes());
+
+            // One thread reads in order, so z becomes a symlink between its statx and its listing.
+            AtomicBoolean isReplaced = new AtomicBoolean();
+            ImportReport report = new TreeImport(namespace, options(1), LocalFile.temporarySpace(),
+                    () -> Posix.open(name -> {
+                        if (name[0] == 't' && !isReplaced.getAndSet(true)) {
+                            replaceByLink(source.resolve("z"));
+                        }
+                    })).run();
+            assertEquals(List.of(1L, 0L), List.of(report.vanished(), report.deleted()));
+            assertEquals(inodes, namespace.quota(MOUNT, Namespace.ROOT_INODE).usedInodes());
+        }
+    }
+
+    private static void replaceByLink(Path directory) {
+        try {
+            Files.move(directory, directory.resolveSibling("moved"));
+            Files.createSymbolicLink(directory, Path.of("nowhere"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
