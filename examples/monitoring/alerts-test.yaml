@@ -138,6 +138,8 @@ tests:
       - { series: 'nokv_source_lag_seconds{job="j", instance="b", mount="1", directory="stopped"}', values: "_x19 1140+60x10" }
       - { series: 'nokv_source_active{job="j", instance="a", mount="1", directory="stopped"}', values: "0x30" }
       - { series: 'nokv_source_problem{job="j", instance="a", mount="1", directory="unreadable"}', values: "1x30" }
+      - { series: 'nokv_source_rejected_events_total{job="j", instance="a", mount="1", directory="secret"}', values: "0+5x30" }
+      - { series: 'nokv_source_rejected_events_total{job="j", instance="a", mount="1", directory="restarted"}', values: "0 1x30" }
       - { series: 'nokv_source_lag_seconds{job="j", instance="a", mount="1", directory="restarted"}', values: "0x17 60 120 180 240 0x8" }
       - { series: 'nokv_source_active{job="j", instance="a", mount="1", directory="restarted"}', values: "1x17 0x3 1x8" }
       - { series: 'nokv_source_problem{job="j", instance="a", mount="1", directory="restarted"}', values: "0x17 1x3 0x8" }
@@ -148,6 +150,7 @@ tests:
           - { labels: '{alertname="NokvSourceBehind", directory="stopped"}', value: 1 }
           - { labels: '{alertname="NokvSourceNotFollowed", directory="stopped"}', value: 1 }
           - { labels: '{alertname="NokvSourceProblem", directory="unreadable"}', value: 1 }
+          - { labels: '{alertname="NokvSourceRejectsEvents", directory="secret"}', value: 1 }
 
   - name: a snapshot schedule fires when it stays paused
     interval: 1m

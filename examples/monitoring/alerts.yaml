@@ -109,7 +109,12 @@ groups:
         expr: max by (job, mount, directory) (nokv_source_problem) == 1
         for: 15m
         labels: { severity: warning }
-        annotations: { summary: "The follower of directory {{ $labels.directory }} of mount {{ $labels.mount }} reports a problem", description: "The table sources has the reason." }
+        annotations: { summary: "The follower of directory {{ $labels.directory }} of mount {{ $labels.mount }} reports a problem", description: "Run SELECT path, problems FROM sources." }
+      - alert: NokvSourceRejectsEvents
+        expr: max by (job, mount, directory) (increase(nokv_source_rejected_events_total[10m])) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The follower of directory {{ $labels.directory }} of mount {{ $labels.mount }} keeps rejecting events", description: "Check the sender's secret and format." }
       - alert: NokvSourceBehind
         expr: max by (job, mount, directory) (nokv_source_lag_seconds) > 900
         for: 5m

@@ -15,34 +15,61 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Imports a tree of empty files, and inserts as many rows into the table of {@link PostgresFiles}, in turns. */
-@Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false, description = "The import of a tree beside INSERT into PostgreSQL in batches of 5,000, whose client need not read the tree; entries a second.")
+/** Imports a tree of empty files beside other programs, and reads slow sources. */
+@Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false, description = "The import of a tree beside duc index, with a slow statx, and beside INSERT into PostgreSQL; the listing of a slow bucket.")
 public final class ImportBenchmark implements Callable<Integer> {
     private static final int FILES_EACH = 1_000;
     private static final int BATCH = 5_000;
 
+    /** The measurements. */
+    enum Part {
+        DUC, STATX, BUCKET, POSTGRESQL
+    }
+
+    @Option(names = "--parts", split = ",", defaultValue = "DUC,STATX,BUCKET", description = "Some of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). DUC needs Debian's package duc-nox.")
+    private List<Part> parts;
+
     @Option(names = "--directories", defaultValue = "1000", description = "Of 1,000 files each (default: ${DEFAULT-VALUE}).")
     private int directories;
 
-    @Option(names = "--rounds", defaultValue = "3", description = "Each into a new database; the first includes compilation (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "2", description = "Of DUC and POSTGRESQL, each into a new database (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(names = "--dir", defaultValue = "benchmark/target/import", description = "Where the tree and the databases live; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Override
-    public Integer call() throws IOException, SQLException {
-        try (Scratch _ = new Scratch(directory);
-                PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.SETTINGS);
-                Connection connection = postgres.connect(Map.of("reWriteBatchedInserts", "true"))) {
+    public Integer call() throws IOException, SQLException, InterruptedException {
+        try (Scratch _ = new Scratch(directory)) {
             Path tree = directory.resolve("tree").toAbsolutePath();
-            make(tree);
+            if (!parts.equals(List.of(Part.BUCKET))) {
+                make(tree);
+            }
+            ScanMeasurements scans = new ScanMeasurements(directory.toAbsolutePath(), tree, directories, FILES_EACH, rounds);
+            for (Part part : parts) {
+                switch (part) {
+                    case DUC -> scans.besideDuc();
+                    case STATX -> scans.withSlowStatx();
+                    case BUCKET -> scans.ofSlowBucket();
+                    case POSTGRESQL -> besidePostgres(tree);
+                }
+                System.out.println();
+            }
+        }
+        return 0;
+    }
+
+    /** Inserts as many rows into the table of {@link PostgresFiles}, in batches. That client need not read the tree. */
+    private void besidePostgres(Path tree) throws IOException, SQLException {
+        try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.SETTINGS);
+                Connection connection = postgres.connect(Map.of("reWriteBatchedInserts", "true"))) {
             System.out.println("| round | import | INSERT | ratio |\n|---|---|---|---|");
             for (int round = 1; round <= rounds; round++) {
                 double ours = imported(tree, directory.resolve("nokv" + round));
@@ -51,7 +78,6 @@ public final class ImportBenchmark implements Callable<Integer> {
                         ours / theirs);
             }
         }
-        return 0;
     }
 
     private static String name(int file) {

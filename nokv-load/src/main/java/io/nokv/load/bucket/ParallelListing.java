@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the objects below a prefix with concurrent requests, and returns them in the order of a serial listing. It cuts a long listing into {@link KeyRange}s
  * at the bucket's common prefixes. The ranges cover every key wherever the cuts are, so the prefixes only affect the speed. It belongs to one thread.
  */
-final class ParallelListing implements AutoCloseable {
+public final class ParallelListing implements AutoCloseable {
     /** The last request of a range reads beyond its end, so a range should have several pages. */
     private static final int PAGES_PER_RANGE = 4;
     /** Some services list in no order. A page of this many ascending keys shows that this one does not. */
@@ -40,7 +40,8 @@ final class ParallelListing implements AutoCloseable {
     /** The page that was returned last. */
     private List<Item> lastPage = List.of();
 
-    ParallelListing(BucketListing s3, S3Address prefix, @Nullable String startAfter, int concurrency) {
+    /** Lists the objects after {@code startAfter}, or all of them for null. */
+    public ParallelListing(BucketListing s3, S3Address prefix, @Nullable String startAfter, int concurrency) {
         this.s3 = s3;
         this.prefix = prefix;
         this.concurrency = concurrency;
@@ -50,8 +51,7 @@ final class ParallelListing implements AutoCloseable {
     }
 
     /** Returns the next objects, at least one, or null at the end. After a failure, only {@link #close} may be called. */
-    @Nullable
-    List<Item> next() {
+    public @Nullable List<Item> next() {
         if (taken >= cutAfter && concurrency > 1 && isSorted && lastPage.size() >= MIN_SORTED_KEYS
                 && !ranges.element().hasEnded() && started < (MAX_STARTED_FACTOR - 1) * concurrency) {
             cut();

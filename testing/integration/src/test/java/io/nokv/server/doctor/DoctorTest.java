@@ -105,6 +105,22 @@ class DoctorTest {
         assertEquals(1, HealthCheck.metrics(text, "0.1.0").size());
     }
 
+    @Test
+    void metricsShowDeadFollowersAndExpiredConsumers() {
+        List<Finding> found = HealthCheck.metrics("""
+                nokv_source_active{mount="a",directory="7"} 0
+                nokv_source_active{mount="a",directory="8"} 1
+                nokv_source_problem{mount="a",directory="8"} 0
+                nokv_source_lag_seconds{mount="a",directory="8"} 901
+                nokv_consumer_expired{mount="a",consumer="labels"} 1
+                nokv_consumer_lag_seconds{mount="a",consumer="quick"} 0.25
+                """, "0.1.0");
+        assertEquals(3, found.size(), found.toString());
+        found(Severity.WARNING, "directory 7 of mount a has no active follower", found.get(0));
+        found(Severity.WARNING, "directory 8 of mount a is more than 15 minutes behind", found.get(1));
+        found(Severity.WARNING, "consumer labels of mount a has expired", found.get(2));
+    }
+
     private Map<String, String> examine(String config, int code) throws Exception {
         Path file = Files.writeString(directory.resolve("c.json"), config);
         CapturedRun run = CapturedRun.of("doctor", "--json", "--config", file.toString(), "--data",

@@ -35,12 +35,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
@@ -117,6 +120,11 @@ class BucketFollowTest {
         }
     }
 
+    private static int post(URI webhook, String secret, String body) throws Exception {
+        return send(HttpRequest.newBuilder(webhook).header("Authorization", secret)
+                .POST(HttpRequest.BodyPublishers.ofString(body))).statusCode();
+    }
+
     @Test
     void anImportPinsVersionsAndBringsTagsAndMetadata() throws Exception {
         try (Minio minio = Minio.start(directory); Bucket bucket = new Bucket(minio.endpoint(), directory, true)) {
@@ -159,6 +167,19 @@ class BucketFollowTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag(Tier.SLOW)
+    void aParallelListingOfMinioEqualsASerialOne(boolean isVersioned) throws Exception {
+        try (Minio minio = Minio.start(directory); Bucket bucket = new Bucket(minio.endpoint(), directory, isVersioned)) {
+            IntStream.range(0, 3_600).parallel()
+                    .forEach(i -> bucket.put("in/d" + i % 6 + (i % 50 == 0 ? "-" : i % 50 == 1 ? " +/" : "/") + i, "x"));
+            run(bucket, "--scan-threads", "1").expect(0);
+            assertEquals(List.of("3600"), sql("SELECT count(*) FROM files WHERE type = 'FILE'"));
+            assertEqualsImport(bucket);
+        }
+    }
+
     @Test
     void theWebhookOfMinioKeepsTheDirectoryCurrent() throws Exception {
         int port = HeldPorts.reserve();
@@ -188,15 +209,19 @@ class BucketFollowTest {
 
             String forged = "{\"Records\": [{\"eventName\": \"s3:ObjectRemoved:Delete\","
                     + " \"s3\": {\"bucket\": {\"name\": \"source\"}, \"object\": {\"key\": \"in%2Fcopy\"}}}]}";
-            assertEquals(401, send(HttpRequest.newBuilder(webhook).header("Authorization", "Bearer wrong")
-                    .POST(HttpRequest.BodyPublishers.ofString(forged))).statusCode());
-            for (Map.Entry<String, Integer> body : Map.of(forged, 200, "{\"Records\": 1", 400).entrySet()) {
-                assertEquals(body.getValue(), send(HttpRequest.newBuilder(webhook).header("Authorization", SECRET)
-                        .POST(HttpRequest.BodyPublishers.ofString(body.getKey()))).statusCode());
-            }
+            assertEquals(200, post(webhook, SECRET, forged));
             sql("SELECT wait_for_source('/', false)");
             assertEquals(expected, sql(PATHS));
             assertEquals(compared, sql("SELECT compared_at FROM sources"));
+
+            assertEquals(400, post(webhook, SECRET, "{\"Records\": 1"));
+            assertEquals(401, post(webhook, "Bearer wrong", forged));
+            Await.until("the rejections are reported", () -> sql("SELECT rejected_events FROM sources"
+                    + " WHERE problem LIKE '%the secret is wrong%' AND last_event_at IS NOT NULL").equals(List.of("2")));
+            // Events are being rejected, so even this wait compares.
+            sql("SELECT wait_for_source('/', false)");
+            assertTrue(sql(PATHS).contains("/unannounced"));
+            assertEquals(200, post(webhook, SECRET, forged));
 
             sql("SELECT wait_for_source('/')");
             assertEqualsImport(bucket);
@@ -204,7 +229,7 @@ class BucketFollowTest {
                     + " || ' ' || (follower IS NOT NULL AND lag_ms >= 0 AND problem IS NULL) FROM sources"));
             String metrics = send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/metrics")))
                     .body();
-            for (String name : List.of("active", "problem", "lag_seconds", "comparison_age_seconds")) {
+            for (String name : List.of("active", "problem", "lag_seconds", "comparison_age_seconds", "open_problems", "rejected_events_total", "repaired_entries", "event_age_seconds")) {
                 assertTrue(metrics.matches("(?s).*\nnokv_source_" + name + "\\{mount=\"\\w+\",directory=\"\\d+\"} .*"),
                         name);
             }
@@ -289,7 +314,7 @@ class BucketFollowTest {
                 "require --follow", List.of(tree, "--follow", "--events", "webhook://127.0.0.1:1"),
                 "cannot be used with a directory", List.of("s3://b", "--follow", "--events", "webhook://127.0.0.1:1"),
                 "require each other", List.of(tree, "--follow", "--events", "kafka"), "--events must be",
-                List.of(tree, "--tags"), "require an s3:// source")
+                List.of(tree, "--scan-threads", "0"), "between 1 and 256", List.of(tree, "--tags"), "require an s3:// source")
                 .forEach((arguments, message) -> assertTrue(
                         CapturedRun.of(Stream.concat(Stream.of("import"), arguments.stream()).toArray(String[]::new))
                                 .expect(2).err().contains(message),
