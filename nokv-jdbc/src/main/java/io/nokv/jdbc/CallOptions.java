@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  * @param mayChange whether the request may change the database: it executes a statement or ends a transaction
  * @param notices receives the notices of the statement
  */
-public record CallOptions(long timeoutMillis, long maxRows, long networkTimeoutMillis, boolean mayChange, Consumer<String> notices) {
+public record CallOptions(long timeoutMillis, long maxRows, long networkTimeoutMillis, boolean mayChange,
+        Consumer<String> notices) {
     /** No limits, and no change. */
     public static final CallOptions NONE = new CallOptions(0, 0, 0, false);
 

@@ -52,7 +52,8 @@ public final class ImportBenchmark implements Callable<Integer> {
             if (!parts.equals(List.of(Part.BUCKET))) {
                 make(tree);
             }
-            ScanMeasurements scans = new ScanMeasurements(directory.toAbsolutePath(), tree, directories, FILES_EACH, rounds);
+            ScanMeasurements scans = new ScanMeasurements(directory.toAbsolutePath(), tree, directories, FILES_EACH,
+                    rounds);
             for (Part part : parts) {
                 switch (part) {
                     case DUC -> scans.besideDuc();

@@ -56,12 +56,14 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
         System.out.println("| round | run | nokv import | duc index | relative speed |\n|---|---|---|---|---|");
         for (int round = 1; round <= rounds; round++) {
             for (String kind : List.of("created", "unchanged")) {
-                Run ours = run(nokv, "import", tree.toString(), "--json", "--data", work.resolve("db" + round).toString());
+                Run ours = run(nokv, "import", tree.toString(), "--json", "--data",
+                        work.resolve("db" + round).toString());
                 long count = new ObjectMapper().readTree(ours.output).findPath(kind).asLong();
                 if (count != entries()) {
                     throw new IOException(count + " of " + entries() + " entries are " + kind + ": " + ours.output);
                 }
-                Run theirs = run(List.of("duc", "index", "-d", work.resolve("duc" + round).toString(), tree.toString()));
+                Run theirs = run(
+                        List.of("duc", "index", "-d", work.resolve("duc" + round).toString(), tree.toString()));
                 System.out.printf(Locale.ROOT, "| %d | %s | %.1f s | %.1f s | %.2f |%n", round,
                         kind.equals("created") ? "first" : "repeated", ours.seconds, theirs.seconds,
                         theirs.seconds / ours.seconds);
@@ -92,7 +94,7 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
         }
         try (SlowBucket bucket = new SlowBucket(keys);
                 S3Connection s3 = new S3Connection(new S3Settings(bucket.endpoint(), "us-east-1", null, null, true),
-                        System.err::println)) {
+                        ScanMeasurements::warn)) {
             System.out.println("| concurrent requests | requests | listing | relative speed |\n|---|---|---|---|");
             double serial = 0;
             for (int concurrency : List.of(1, ObjectEntries.DEFAULT_LIST_REQUESTS)) {
@@ -108,6 +110,10 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
                         seconds, serial / seconds);
             }
         }
+    }
+
+    private static void warn(String notice) {
+        System.err.println(notice);
     }
 
     private static long list(BucketListing s3, int concurrency) {

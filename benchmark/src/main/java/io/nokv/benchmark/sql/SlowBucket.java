@@ -49,7 +49,8 @@ final class SlowBucket implements AutoCloseable {
                 String[] parts = pair.split("=", 2);
                 query.put(parts[0], parts.length == 1 ? "" : URLDecoder.decode(parts[1], UTF_8));
             }
-            byte[] body = (query.containsKey("versioning") ? "<VersioningConfiguration/>" : page(query)).getBytes(UTF_8);
+            byte[] body = (query.containsKey("versioning") ? "<VersioningConfiguration/>" : page(query))
+                    .getBytes(UTF_8);
             DelayedImport.delay(TimeUnit.MILLISECONDS.toNanos(DELAY_MILLIS));
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

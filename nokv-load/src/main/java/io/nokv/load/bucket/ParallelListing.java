@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,7 @@ public final class ParallelListing implements AutoCloseable {
     /** Replaces the rest of the first range by several. If it has no prefixes to cut at, the next attempt comes after twice as many pages. */
     private void cut() {
         String upTo = ranges.element().upTo;
-        SortedSet<String> cuts = findCuts(upTo);
+        NavigableSet<String> cuts = findCuts(upTo);
         if (cuts.isEmpty()) {
             cutAfter = 2 * taken;
             return;
@@ -119,7 +119,7 @@ public final class ParallelListing implements AutoCloseable {
      * Returns keys to cut at. It tries the deepest directory that holds the last page, and then its ancestors. The last page shows how many of that
      * directory's prefixes fill a range.
      */
-    private SortedSet<String> findCuts(@Nullable String upTo) {
+    private NavigableSet<String> findCuts(@Nullable String upTo) {
         String directory = lastKey;
         do {
             directory = parentOf(directory);
@@ -130,7 +130,7 @@ public final class ParallelListing implements AutoCloseable {
                     .map(key -> key.substring(0, key.indexOf('/', length))).distinct().count();
             // A delimited listing of a directory that has only objects would be a second serial listing.
             if (perPage > 0) {
-                SortedSet<String> cuts = cutsIn(directory, upTo, (int) perPage);
+                NavigableSet<String> cuts = cutsIn(directory, upTo, (int) perPage);
                 if (!cuts.isEmpty()) {
                     return cuts;
                 }
@@ -147,10 +147,11 @@ public final class ParallelListing implements AutoCloseable {
         return key.substring(0, key.lastIndexOf('/', key.length() - 2) + 1);
     }
 
-    private SortedSet<String> cutsIn(String directory, @Nullable String upTo, int perPage) {
-        SortedSet<String> names = new TreeSet<>(KeyRange.ORDER);
+    private NavigableSet<String> cutsIn(String directory, @Nullable String upTo, int perPage) {
+        NavigableSet<String> names = new TreeSet<>(KeyRange.ORDER);
         String after = lastKey;
-        for (int sent = 0; sent < MAX_PREFIX_REQUESTS && names.size() < (long) concurrency * PAGES_PER_RANGE * perPage; sent++) {
+        for (int sent = 0; sent < MAX_PREFIX_REQUESTS
+                && names.size() < (long) concurrency * PAGES_PER_RANGE * perPage; sent++) {
             List<String> found = s3.prefixes(new S3Address(prefix.bucket(), directory), after);
             int known = names.size();
             // Without its slash, a prefix precedes all its keys, including a folder marker.
@@ -165,7 +166,7 @@ public final class ParallelListing implements AutoCloseable {
         }
         // With few prefixes, shorter ranges keep more requests in flight.
         int step = Math.clamp(names.size() / concurrency, perPage, PAGES_PER_RANGE * perPage);
-        SortedSet<String> cuts = new TreeSet<>(KeyRange.ORDER);
+        NavigableSet<String> cuts = new TreeSet<>(KeyRange.ORDER);
         int count = 0;
         for (String name : names) {
             if (++count % step == 0) {

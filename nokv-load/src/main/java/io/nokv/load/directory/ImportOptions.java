@@ -20,7 +20,8 @@ import java.util.Set;
  * @param scanThreads the number of threads that read the source
  */
 public record ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
-        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations, int scanThreads) {
+        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations,
+        int scanThreads) {
     /** A thread mostly waits for the file server, so there are more of them than cores. */
     public static final int DEFAULT_SCAN_THREADS = 64;
 

@@ -117,7 +117,8 @@ final class PathReader {
         byte[] name = BytePaths.name(path).bytes();
         try {
             FileStatus status = parent.status(name);
-            return new Outcome(path, new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name), status),
+            return new Outcome(path,
+                    new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name), status),
                     null);
         } catch (PosixException e) {
             return new Outcome(path, null, e);

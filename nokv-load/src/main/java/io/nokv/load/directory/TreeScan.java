@@ -30,7 +30,8 @@ final class TreeScan implements AutoCloseable {
     sealed interface Item {}
 
     /** An entry. For a directory, {@code isEntered} says whether its entries follow, and {@code failure} why they cannot. */
-    record Found(FileStatus status, PathEntry entry, boolean isEntered, @Nullable PosixException failure) implements Item {}
+    record Found(FileStatus status, PathEntry entry, boolean isEntered,
+            @Nullable PosixException failure) implements Item {}
 
     /** A name whose status cannot be read, or an excluded directory if there is no failure. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -97,7 +98,9 @@ final class TreeScan implements AutoCloseable {
             Level level = levels.element();
             if (level.items.hasNext()) {
                 Scanned next = level.items.next();
-                return next.listing != null && next.item instanceof Found found ? enter(found, next.listing) : next.item;
+                return next.listing != null && next.item instanceof Found found
+                        ? enter(found, next.listing)
+                        : next.item;
             } else if (level.rest.isEmpty()) {
                 levels.pop();
             } else {
@@ -132,7 +135,8 @@ final class TreeScan implements AutoCloseable {
             long bytes = 0;
             for (int from = NAMES_PER_READ; from < names.size(); from += NAMES_PER_READ) {
                 List<byte[]> some = List.copyOf(names.subList(from, Math.min(names.size(), from + NAMES_PER_READ)));
-                rest.add(reads.new Read(TreePaths.join(path, some.getFirst()), false, other -> read(other, path, some)));
+                rest.add(
+                        reads.new Read(TreePaths.join(path, some.getFirst()), false, other -> read(other, path, some)));
                 bytes += path.length + some.stream().mapToLong(name -> Posix.NAME_OVERHEAD_BYTES + name.length).sum();
             }
             reads.add(rest);
@@ -188,7 +192,7 @@ final class TreeScan implements AutoCloseable {
     }
 
     private static long extraBytes(PathEntry entry) {
-        long bytes = (entry.target == null ? 0 : entry.target.length)
+        long bytes = (entry.target == null ? 0L : entry.target.length)
                 + (entry.content == null ? 0 : entry.content.location().length());
         for (Xattr xattr : entry.xattrs) {
             bytes += Posix.NAME_OVERHEAD_BYTES + xattr.name().length() + xattr.value().length;

@@ -22,7 +22,9 @@ public final class Problems {
     private static final int MAX_ENTRIES = 1_000;
     private static final int MAX_PATH_CHARS = 1_024;
     private static final int MAX_MESSAGE_CHARS = 1_024;
-    private static final int SUMMARY_BYTES = 256;
+    /** The room that a report keeps for the count of omitted problems, and for the problem that {@link SourceLease} may add. */
+    private static final int RESERVED_BYTES = 512;
+    private static final int RESERVED_PROBLEMS = 2;
 
     /** The ways in which an entry can fail. */
     private enum Kind {
@@ -81,7 +83,7 @@ public final class Problems {
     }
 
     /** Cuts the middle out of a long text, because the cause follows the path. */
-    static String abbreviate(String text, int maxChars) {
+    private static String abbreviate(String text, int maxChars) {
         return text.length() <= maxChars
                 ? text
                 : text.substring(0, maxChars / 2) + "..." + text.substring(text.length() - maxChars / 2 + 3);
@@ -152,7 +154,8 @@ public final class Problems {
         List.of(unlisted, retried, skipped).forEach(map -> map.values().forEach(open -> all.add(open.problem)));
         all.sort(Comparator.comparing(problem -> !problem.path().isEmpty()));
         int fitting = 0;
-        for (long bytes = SUMMARY_BYTES; fitting < Math.min(all.size(), SourceHealth.MAX_PROBLEMS - 1); fitting++) {
+        for (long bytes = RESERVED_BYTES; fitting < Math.min(all.size(),
+                SourceHealth.MAX_PROBLEMS - RESERVED_PROBLEMS); fitting++) {
             bytes += (all.get(fitting).path() + all.get(fitting).message()).getBytes(UTF_8).length;
             if (bytes > SourceHealth.MAX_PROBLEM_BYTES) {
                 break;

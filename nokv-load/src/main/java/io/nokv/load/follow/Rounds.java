@@ -93,7 +93,9 @@ final class Rounds {
             }
             // Another client may have changed an entry between the follower's read and its write.
             boolean isRace = e instanceof NamespaceException failure && TreeWriter.isConcurrentChange(failure);
-            waits.endRound(!isRace);
+            if (!isRace) {
+                waits.roundFailed(Hints.now() - start);
+            }
             if (++failures > 2 || !isRace) {
                 notices.accept(e.getMessage() + "; retrying");
                 problems.setCondition(ROUND, "", String.valueOf(e.getMessage()), true);
@@ -102,7 +104,7 @@ final class Rounds {
             LockSupport.parkNanos(Math.min(MAX_BACKOFF_NANOS, PACE_NANOS << Math.min(failures - 1, 10)));
             return true;
         }
-        waits.endRound(false);
+        waits.roundSucceeded();
         announce(publish());
         if (!isBusy) {
             hints.await(IDLE_MILLIS);

@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Renews the lease of a source from its own thread, reports the follower's progress with it, and fetches the requests to catch up. Thread-safe. */
 final class SourceLease implements AutoCloseable {
     private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** A call to a file server that is down may never return, and one to a bucket is retried for minutes. The follower cannot report either. */
+    private static final long STALL_SECONDS = 20;
     /** A character takes up to three bytes. */
     private static final int MAX_PROBLEM_CHARS = Source.MAX_TEXT_BYTES / 3;
 
@@ -26,14 +30,23 @@ final class SourceLease implements AutoCloseable {
 
     private final Function<SourceChange, Source> server;
     private final Hints hints;
+    private final long stallNanos;
     private final Thread thread;
     private volatile Source source;
     private volatile Progress progress;
+    private volatile long publishedAt = Hints.now();
+    private long stalledSinceMillis;
     private volatile @Nullable NamespaceException end;
     private volatile boolean closed;
     private long reportedComparison;
 
     SourceLease(Function<SourceChange, Source> server, Source claimed, Hints hints) {
+        this(server, claimed, hints, TimeUnit.SECONDS.toNanos(STALL_SECONDS));
+    }
+
+    /** @param stallNanos the duration from which a round of the follower is reported as a problem */
+    SourceLease(Function<SourceChange, Source> server, Source claimed, Hints hints, long stallNanos) {
+        this.stallNanos = stallNanos;
         this.server = server;
         this.hints = hints;
         this.source = claimed;
@@ -65,6 +78,7 @@ final class SourceLease implements AutoCloseable {
     void publish(Progress next) {
         boolean isAwaited = next.served != progress.served || !next.health.answers().equals(progress.health.answers());
         progress = next;
+        publishedAt = Hints.now();
         if (isAwaited) {
             LockSupport.unpark(thread);
         }
@@ -82,13 +96,14 @@ final class SourceLease implements AutoCloseable {
 
     private void report(boolean releases) {
         Progress state = progress;
-        String messages = state.health.problems().stream().map(SourceHealth.Problem::message).distinct()
+        SourceHealth health = withStall(state.health, Hints.now() - publishedAt);
+        String messages = health.problems().stream().map(SourceHealth.Problem::message).distinct()
                 .collect(Collectors.joining("; "));
         try {
             Source next = server.apply(new SourceChange.Report(source.lease().token(), ageMillis(state.caughtUp),
                     state.compared == reportedComparison ? -1 : ageMillis(state.compared), state.served,
                     messages.substring(0, Math.min(messages.length(), MAX_PROBLEM_CHARS)), state.memo,
-                    releases, state.health));
+                    releases, health));
             reportedComparison = state.compared;
             if (next.lease().reports() < source.lease().reports()) {
                 // The numbers of requests have gone back too, so the follower must start over.
@@ -101,6 +116,21 @@ final class SourceLease implements AutoCloseable {
                 end = e;
             }
         }
+    }
+
+    /** Adds a problem if the follower's round has lasted for {@code silentNanos}, and that is too long. */
+    private SourceHealth withStall(SourceHealth health, long silentNanos) {
+        if (silentNanos < stallNanos) {
+            stalledSinceMillis = 0;
+            return health;
+        }
+        stalledSinceMillis = stalledSinceMillis == 0 ? System.currentTimeMillis() : stalledSinceMillis;
+        List<SourceHealth.Problem> problems = new ArrayList<>(health.problems());
+        problems.addFirst(new SourceHealth.Problem("",
+                "the follower has applied no event for more than " + TimeUnit.NANOSECONDS.toSeconds(stallNanos)
+                        + " seconds; the source may not be responding",
+                stalledSinceMillis, false));
+        return health.with(problems, health.answers());
     }
 
     private static long ageMillis(long time) {

@@ -2,6 +2,7 @@ package io.nokv.load.follow;
 
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceHealth;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class Waits {
     /** The number of rounds that must fail after a request before the request fails, so that one lost response fails none. */
     private static final int MAX_FAILED_ROUNDS = 3;
+    /** A round that fails after this long has already retried its request. */
+    private static final long RETRIED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The requests that were all made before {@code seen}. */
     private record Wait(Source.Requests requests, long seen) {}
@@ -83,14 +86,14 @@ final class Waits {
         applied = requests.last() > applied.last() ? requests : applied;
     }
 
-    /** Records the outcome of a round. The requests stay open after a failure, because a client may ignore it and keep waiting. */
-    void endRound(boolean hasFailed) {
-        if (!hasFailed) {
-            failedRounds = 0;
-            return;
-        }
+    void roundSucceeded() {
+        failedRounds = 0;
+    }
+
+    /** Records a failed round. The requests stay open after they have failed, because a client may ignore that and keep waiting. */
+    void roundFailed(long durationNanos) {
         failing = failedRounds == 0 ? latest : failing;
-        if (++failedRounds == MAX_FAILED_ROUNDS) {
+        if (++failedRounds == MAX_FAILED_ROUNDS || durationNanos >= RETRIED_NANOS) {
             failed = failing;
             failedRounds = 0;
         }

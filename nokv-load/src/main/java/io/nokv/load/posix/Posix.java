@@ -145,7 +145,8 @@ public final class Posix implements AutoCloseable {
                     byte[] found = nameAt(at + DIRENT_NAME_OFFSET);
                     boolean self = found.length == 1 && found[0] == '.';
                     boolean parent = found.length == 2 && found[0] == '.' && found[1] == '.';
-                    if (!self && !parent && !sink.take(found, entries.get(ValueLayout.JAVA_BYTE, at + DIRENT_TYPE_OFFSET))) {
+                    if (!self && !parent
+                            && !sink.take(found, entries.get(ValueLayout.JAVA_BYTE, at + DIRENT_TYPE_OFFSET))) {
                         return;
                     }
                 }

@@ -95,6 +95,7 @@ class ParallelListingTest {
                 throw new InputException("access denied");
             }
         };
-        assertEquals("access denied", assertThrows(InputException.class, () -> keys(listing(bucket, null))).getMessage());
+        assertEquals("access denied",
+                assertThrows(InputException.class, () -> keys(listing(bucket, null))).getMessage());
     }
 }

@@ -76,7 +76,8 @@ class ParallelScanTest {
         // Its names exceed what is listed ahead.
         create("a/large", 4_200, "n".repeat(230));
         try (Stream<Path> all = Files.walk(source)) {
-            assertEquals(all.skip(1).map(path -> source.relativize(path).toString()).sorted(BytePaths.DEPTH_FIRST).toList(),
+            assertEquals(
+                    all.skip(1).map(path -> source.relativize(path).toString()).sorted(BytePaths.DEPTH_FIRST).toList(),
                     scan(threads, _ -> {}));
         }
     }

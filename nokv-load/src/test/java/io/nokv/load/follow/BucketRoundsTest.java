@@ -144,7 +144,8 @@ class BucketRoundsTest {
         };
         assertEquals("cannot read s3://b/a/secret: HTTP 403", obstacle(true));
         assertEquals(List.of("a/before", "a/old", "a/secret", "a/then"), keys());
-        assertEquals(List.of("a/secret", "b//odd"), state().problems().stream().map(SourceHealth.Problem::path).toList());
+        assertEquals(List.of("a/secret", "b//odd"),
+                state().problems().stream().map(SourceHealth.Problem::path).toList());
 
         bucket.onRequest = _ -> {};
         assertNull(obstacle(false));
@@ -167,12 +168,43 @@ class BucketRoundsTest {
     }
 
     @Test
+    void aFollowerThatHangsIsReported() {
+        lease.close();
+        Source claimed = namespace.sources().change(MOUNT, ROOT,
+                new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
+        lease = new SourceLease(change -> namespace.sources().change(MOUNT, ROOT, change), claimed, hints, 1);
+        Await.until("the problem", () -> state().problem().contains("the source may not be responding"));
+    }
+
+    @Test
+    void problemsAreBoundedAndOnlyAComparisonClosesTheUnlistedOnes() {
+        Problems problems = new Problems();
+        for (int i = 0; i < 1_500; i++) {
+            problems.rejected("f" + i, "x".repeat(5_000));
+        }
+        assertTrue(problems.hasUnlisted());
+        assertEquals(1_000, problems.setAside().size());
+        Source claimed = namespace.sources().change(MOUNT, ROOT,
+                new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
+        Source stored = namespace.sources().change(MOUNT, ROOT,
+                new SourceChange.Report(claimed.lease().token(), 0, -1, 0, "", "", false,
+                        SourceHealth.UNKNOWN.with(problems.report(), SourceHealth.Answers.NONE)));
+        assertTrue(stored.problems().getLast().failsWaits() && stored.problems().getLast().path().isEmpty());
+
+        problems.endRetry(Hints.now());
+        assertTrue(problems.failsWaits());
+        problems.endComparison(Hints.now());
+        assertFalse(problems.failsWaits());
+    }
+
+    @Test
     void aKeyFromEventBridgeIsCheckedInBothForms() {
         objects.putAll(Map.of("c++/main.cc", 1L, "a b", 1L, "100%", 1L));
         S3Events events = new S3Events(new S3Address("b", ""), hints);
         for (String key : List.of("c++/main.cc", "a+b", "100%")) {
             assertTrue(events.accept(
-                    ("{\"detail\": {\"bucket\": {\"name\": \"b\"}, \"object\": {\"key\": \"" + key + "\"}}}").getBytes(UTF_8)));
+                    ("{\"detail\": {\"bucket\": {\"name\": \"b\"}, \"object\": {\"key\": \"" + key + "\"}}}")
+                            .getBytes(UTF_8)));
         }
         bucket.onRequest = request -> assertFalse(request.startsWith("list"), "a comparison has run");
         assertNull(obstacle(false));

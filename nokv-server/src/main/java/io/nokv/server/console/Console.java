@@ -217,7 +217,8 @@ public final class Console implements Pages, AutoCloseable {
     /** Returns the open problems of all followers, for {@code nokv doctor}. */
     private static List<String> sourceProblems(Visitor visitor) {
         if (!visitor.administrates()) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "the problems of all followers are listed only for a superuser");
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "the problems of all followers are listed only for a superuser");
         }
         return PipelineCheck.openProblems(visitor.namespace());
     }

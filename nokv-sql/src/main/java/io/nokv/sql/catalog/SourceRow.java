@@ -31,7 +31,8 @@ public record SourceRow(Source source, String path, long nowMillis) {
                         (_, s) -> ((SourceRow) s).lagMillis()).asNullable(),
                 timestamp("compared_at", "Time when the last complete comparison started; NULL before the first",
                         (_, s) -> of(s).comparedAtMillis() == 0 ? null : of(s).comparedAtMillis()).asNullable(),
-                text("problem", Source.MAX_TEXT_BYTES, "Messages of the follower's open problems; NULL if there is none",
+                text("problem", Source.MAX_TEXT_BYTES,
+                        "Messages of the follower's open problems; NULL if there is none",
                         (_, s) -> of(s).problem().isEmpty() ? null : of(s).problem()).asNullable(),
                 timestamp("last_event_at", "Time when the last event arrived; NULL before the first",
                         (_, s) -> health(s).lastEventAtMillis() == 0 ? null : health(s).lastEventAtMillis())
@@ -69,7 +70,8 @@ public record SourceRow(Source source, String path, long nowMillis) {
             String separator = path.endsWith("/") || problem.path().isEmpty() ? "" : "/";
             all.addObject().put("path", path + separator + problem.path().replace("\0", "\\x00"))
                     .put("message", problem.message().replace("\0", "\\x00"))
-                    .put("since", problem.sinceMillis() == 0 ? null : Instant.ofEpochMilli(problem.sinceMillis()).toString())
+                    .put("since",
+                            problem.sinceMillis() == 0 ? null : Instant.ofEpochMilli(problem.sinceMillis()).toString())
                     .put("fails_waits", problem.failsWaits());
         }
         return Jsonb.parse(all.toString());

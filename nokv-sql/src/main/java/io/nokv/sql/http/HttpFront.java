@@ -337,7 +337,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         cookie = new TransactionCookie(headers.get(HttpHeaderNames.COOKIE));
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
                 number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie,
- text -> notice = text.substring(0, Math.min(text.length(), MAX_NOTICE_CHARS)));
+                text -> notice = text.substring(0, Math.min(text.length(), MAX_NOTICE_CHARS)));
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;

@@ -132,7 +132,7 @@ public final class ImportCommand implements Callable<Integer> {
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
                     leftOut(embedded ? where.dataDirectory() : null), limits.batch(), limits.inFlight(),
                     limits.delete(), dryRun, xattrs, locations,
- Objects.requireNonNullElse(scanThreads, ImportOptions.DEFAULT_SCAN_THREADS));
+                    Objects.requireNonNullElse(scanThreads, ImportOptions.DEFAULT_SCAN_THREADS));
             if (follow.follow) {
                 return new FollowRun(terminal, follow, write, open.namespace(), options.mount(), path)
                         .ofDirectory(options, source);
@@ -165,7 +165,7 @@ public final class ImportCommand implements Callable<Integer> {
         try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate(); S3Arguments _ = s3) {
             String into = mount == null ? where.config().mount() : mount;
             ObjectEntries objects = new ObjectEntries(s3.connection(terminal).listing(), bucket, metadata, tags,
- Objects.requireNonNullElse(scanThreads, ObjectEntries.DEFAULT_LIST_REQUESTS),
+                    Objects.requireNonNullElse(scanThreads, ObjectEntries.DEFAULT_LIST_REQUESTS),
                     notice -> StatusLine.print(terminal, notice));
             return follow.follow
                     ? new FollowRun(terminal, follow, write, open.namespace(), into, path).ofBucket(objects, s3)

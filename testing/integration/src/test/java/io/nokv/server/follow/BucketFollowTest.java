@@ -171,9 +171,11 @@ class BucketFollowTest {
     @ValueSource(booleans = {false, true})
     @Tag(Tier.SLOW)
     void aParallelListingOfMinioEqualsASerialOne(boolean isVersioned) throws Exception {
-        try (Minio minio = Minio.start(directory); Bucket bucket = new Bucket(minio.endpoint(), directory, isVersioned)) {
+        try (Minio minio = Minio.start(directory);
+                Bucket bucket = new Bucket(minio.endpoint(), directory, isVersioned)) {
             IntStream.range(0, 3_600).parallel()
-                    .forEach(i -> bucket.put("in/d" + i % 6 + (i % 50 == 0 ? "-" : i % 50 == 1 ? " +/" : "/") + i, "x"));
+                    .forEach(
+                            i -> bucket.put("in/d" + i % 6 + (i % 50 == 0 ? "-" : i % 50 == 1 ? " +/" : "/") + i, "x"));
             run(bucket, "--scan-threads", "1").expect(0);
             assertEquals(List.of("3600"), sql("SELECT count(*) FROM files WHERE type = 'FILE'"));
             assertEqualsImport(bucket);
@@ -217,7 +219,8 @@ class BucketFollowTest {
             assertEquals(400, post(webhook, SECRET, "{\"Records\": 1"));
             assertEquals(401, post(webhook, "Bearer wrong", forged));
             Await.until("the rejections are reported", () -> sql("SELECT rejected_events FROM sources"
-                    + " WHERE problem LIKE '%the secret is wrong%' AND last_event_at IS NOT NULL").equals(List.of("2")));
+                    + " WHERE problem LIKE '%the secret is wrong%' AND last_event_at IS NOT NULL")
+                    .equals(List.of("2")));
             // Events are being rejected, so even this wait compares.
             sql("SELECT wait_for_source('/', false)");
             assertTrue(sql(PATHS).contains("/unannounced"));
@@ -229,7 +232,8 @@ class BucketFollowTest {
                     + " || ' ' || (follower IS NOT NULL AND lag_ms >= 0 AND problem IS NULL) FROM sources"));
             String metrics = send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/metrics")))
                     .body();
-            for (String name : List.of("active", "problem", "lag_seconds", "comparison_age_seconds", "open_problems", "rejected_events_total", "repaired_entries", "event_age_seconds")) {
+            for (String name : List.of("active", "problem", "lag_seconds", "comparison_age_seconds", "open_problems",
+                    "rejected_events_total", "repaired_entries", "event_age_seconds")) {
                 assertTrue(metrics.matches("(?s).*\nnokv_source_" + name + "\\{mount=\"\\w+\",directory=\"\\d+\"} .*"),
                         name);
             }
@@ -314,7 +318,8 @@ class BucketFollowTest {
                 "require --follow", List.of(tree, "--follow", "--events", "webhook://127.0.0.1:1"),
                 "cannot be used with a directory", List.of("s3://b", "--follow", "--events", "webhook://127.0.0.1:1"),
                 "require each other", List.of(tree, "--follow", "--events", "kafka"), "--events must be",
-                List.of(tree, "--scan-threads", "0"), "between 1 and 256", List.of(tree, "--tags"), "require an s3:// source")
+                List.of(tree, "--scan-threads", "0"), "between 1 and 256", List.of(tree, "--tags"),
+                "require an s3:// source")
                 .forEach((arguments, message) -> assertTrue(
                         CapturedRun.of(Stream.concat(Stream.of("import"), arguments.stream()).toArray(String[]::new))
                                 .expect(2).err().contains(message),

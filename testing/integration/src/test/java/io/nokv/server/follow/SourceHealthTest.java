@@ -108,7 +108,8 @@ class SourceHealthTest {
     @Test
     void aComparisonCanBeRequestedAndReportsWhatItRepaired() throws SQLException {
         follow();
-        for (String url : List.of("jdbc:postgresql://" + server.postgresAddress(), "jdbc:nokv://" + server.jdbcAddress())) {
+        for (String url : List.of("jdbc:postgresql://" + server.postgresAddress(),
+                "jdbc:nokv://" + server.jdbcAddress())) {
             try (Connection connection = DriverManager.getConnection(url + "/default", user, "");
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO files (path) VALUES ('/elsewhere')");
@@ -122,7 +123,8 @@ class SourceHealthTest {
             assertEquals(List.of("file://" + tree + "/"), sql("SELECT compare_source('/src')"));
             Await.until("the file is back", () -> sql(PATHS).equals(List.of("/src/team/own")));
             // The deletion has also changed the directory's mtime.
-            Await.until("the repairs are reported", () -> sql("SELECT repaired_entries FROM sources").equals(List.of("2")));
+            Await.until("the repairs are reported",
+                    () -> sql("SELECT repaired_entries FROM sources").equals(List.of("2")));
             sql("SELECT wait_for_source('/src')");
             assertEquals(List.of("0"), sql("SELECT repaired_entries FROM sources"));
         }
@@ -157,7 +159,8 @@ class SourceHealthTest {
     @Test
     void aUserWithAGrantBelowTheSourceLearnsOnlyAboutThatPart() throws Exception {
         sql("CREATE USER root SUPERUSER PASSWORD 'password'");
-        follow("--user", "root", "--password-file", Files.writeString(directory.resolve("password"), "password").toString());
+        follow("--user", "root", "--password-file",
+                Files.writeString(directory.resolve("password"), "password").toString());
         sql("CREATE USER ann PASSWORD 'password'");
         sql("GRANT SELECT ON DIRECTORY '/src/team' TO ann");
         user = "ann";
@@ -167,10 +170,11 @@ class SourceHealthTest {
         assertEquals(List.of("/src/team/new", "/src/team/own"), sql(PATHS));
         String row = "SELECT concat_ws(' ', path, address, follower, problem, last_event_at, rejected_events,"
                 + " repaired_entries, problems ->> 0 IS NULL) FROM sources";
-        assertEquals(List.of("/src/team (hidden) (hidden) t"), sql(row));
+        assertEquals(List.of("/src/team (hidden) (hidden) true"), sql(row));
         for (String path : List.of("/src", "/src/secret", "/src/missing")) {
-            assertTrue(assertThrows(SQLException.class, () -> sql("SELECT wait_for_source('" + path + "')")).getMessage()
-                    .contains("there is no directory " + path));
+            assertTrue(
+                    assertThrows(SQLException.class, () -> sql("SELECT wait_for_source('" + path + "')")).getMessage()
+                            .contains("there is no directory " + path));
         }
         assertThrows(SQLException.class, () -> sql("SELECT drop_source('/src/team')"));
 
