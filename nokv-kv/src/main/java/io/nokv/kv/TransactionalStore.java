@@ -111,6 +111,14 @@ public interface TransactionalStore extends AutoCloseable {
         return versions().holdExact(version, holder);
     }
 
+    /**
+     * Checks that a hold on {@code version} has taken effect, and throws VERSION_TOO_OLD otherwise. A node of a cluster learns late which versions
+     * have been given up, so its hold can come too late without failing. May wait.
+     */
+    default void confirmHold(Timestamp version) {
+        versions().check(version);
+    }
+
     /** See {@link SafePoint#holdCurrent}. */
     default SafePoint.Hold holdCurrent(String holder) {
         requireOpen();

@@ -28,6 +28,11 @@ final class KvHistory implements History {
     }
 
     @Override
+    public void confirm(long version) {
+        kv.confirmHold(new Timestamp(version));
+    }
+
+    @Override
     public void protect(Supplier<NeededVersions> versions, LongSupplier changesNeededAfter) {
         kv.protect(
                 new DurableHolds(() -> readable(versions.get()), () -> new Timestamp(changesNeededAfter.getAsLong())));

@@ -12,6 +12,9 @@ public interface History {
     /** Keeps exactly {@code version} readable until closed. {@code holder} names the hold in lists. */
     Retention retain(long version, String holder);
 
+    /** Throws VERSION_TOO_OLD unless a {@link #retain} of this version is known to every node. Work that must not stop halfway calls this first. */
+    default void confirm(long version) {}
+
     /**
      * Lets garbage collection start, and tells it how to read the holds that are stored as rows. Until this call, the store drops no version. The
      * store calls both functions in each round, until it is closed or this method is called again. A round in which one fails gives up no version.

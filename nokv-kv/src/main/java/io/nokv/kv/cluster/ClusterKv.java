@@ -55,7 +55,7 @@ public final class ClusterKv implements TransactionalStore {
     private final MergedChangeLog log;
     private final FilteredChangeLog filteredLog;
     private final SafePoint safePoint;
-    private final Supplier<Timestamp> retention;
+    private final GarbageCollection garbage;
     private final Claims claims;
     private final KvNode.Host host;
     private final ClusterSpace space;
@@ -72,7 +72,7 @@ public final class ClusterKv implements TransactionalStore {
 
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas,
             CommitClient commits, Staging staging,
-            MergedChangeLog log, FilteredChangeLog filteredLog, SafePoint safePoint, Supplier<Timestamp> retention,
+            MergedChangeLog log, FilteredChangeLog filteredLog, GarbageCollection garbage,
             Claims claims, Supplier<ClusterExport> exports, SurvivingReplicas survivors, ClusterSpace space,
             LeaderCalls leaderCalls, KvNode.Host host) {
         this.survivors = survivors;
@@ -87,8 +87,8 @@ public final class ClusterKv implements TransactionalStore {
         this.staging = staging;
         this.log = log;
         this.filteredLog = filteredLog;
-        this.safePoint = safePoint;
-        this.retention = retention;
+        this.safePoint = garbage.holds();
+        this.garbage = garbage;
         this.claims = claims;
         this.exports = exports;
         this.fragments = new RegionFragments(regions, reads);
@@ -248,13 +248,20 @@ public final class ClusterKv implements TransactionalStore {
     }
 
     @Override
+    public void confirmHold(Timestamp version) {
+        GarbageCollection.Pin pin = garbage.pin("confirmation of a hold", regions.clientPatience());
+        pin.hold().close();
+        pin.readable().check(version);
+    }
+
+    @Override
     public SafePoint versions() {
         return safePoint;
     }
 
     @Override
     public Timestamp retainedFrom() {
-        return retention.get();
+        return garbage.retained();
     }
 
     @Override

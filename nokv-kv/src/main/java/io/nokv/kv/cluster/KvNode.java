@@ -165,7 +165,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters),
                 catchUp, commits, staging.staging(),
                 log, filteredLog,
-                garbage.holds(), garbage::retained, claims,
+                garbage, claims,
                 () -> ClusterExport.open(regions, exports, garbage, timestamps, sliceWriters),
                 new SurvivingReplicas(rpc, engine, host), space, new LeaderCalls(regions, rpc, host, activity), host);
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,

@@ -112,6 +112,26 @@ class ClusterRetentionTest {
     }
 
     @Test
+    void aHoldThatComesTooLateIsNotConfirmed() {
+        start(null);
+        awaitCollected();
+        MemoryNode root = cluster.leaderOf(key("a"));
+        MemoryNode other = cluster.node(root.id() % 3 + 1);
+        ClusterKv unaware = other.kv().store();
+        try (SafePoint.Hold _ = unaware.holdExact(snapshot, "a test")) {
+            unaware.confirmHold(snapshot);
+        }
+        cluster.cutOff.add(other.id());
+        cluster.exact.clear();
+        Await.until("the root to give up the version",
+                () -> !root.kv().store().versions().readable().contains(snapshot));
+        try (SafePoint.Hold _ = unaware.holdExact(snapshot, "a test")) {
+            cluster.cutOff.clear();
+            assertTooOld(() -> unaware.confirmHold(snapshot));
+        }
+    }
+
+    @Test
     void aSnapshotHoldsTheSafePointUntilEveryNodeIsUpgraded() {
         start("node 3 runs an earlier release");
         Await.until("the safe point to reach the snapshot", () -> kv().safePoint().equals(snapshot));

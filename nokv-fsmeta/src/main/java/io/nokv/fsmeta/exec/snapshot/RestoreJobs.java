@@ -191,6 +191,7 @@ public final class RestoreJobs {
 
     /** Stores the job. From this commit on the restore is rolled forward. */
     void record(Job job) {
+        runner.history().confirm(job.request.version());
         job.recordedAt = transactions.run(changes -> write(changes, job)).version();
     }
 
