@@ -17,6 +17,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.RetentionFile;
 import io.nokv.server.log.EngineLog;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -70,6 +71,7 @@ record NodeStorage(NokvConfig config, NodeIdentity identity, RaftNode raft, Vers
                         requireReachable(found.address(), config.cluster().join());
                     }
                 });
+        RetentionFile.save(ports.vfs(), DatabaseOptions.of(config));
         return new NodeStorage(completed(config, identity), identity, raft, filter);
     }
 

@@ -25,7 +25,7 @@ public final class RetentionFile {
     private RetentionFile() {}
 
     /** Records the periods of a server. The caller has the engine open, which excludes other processes. */
-    static void save(Vfs files, DatabaseOptions options) {
+    public static void save(Vfs files, DatabaseOptions options) {
         DatabaseOptions defaults = DatabaseOptions.defaults();
         long retentionMillis = options.transactions().retentionMillis();
         if (retentionMillis <= defaults.transactions().retentionMillis()

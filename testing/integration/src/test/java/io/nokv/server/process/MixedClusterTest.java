@@ -1,6 +1,7 @@
 package io.nokv.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
@@ -144,8 +146,35 @@ class MixedClusterTest {
                 assertEquals(release.version().equals("0.3.0"), warnings.contains("this backup holds no blobs"),
                         warnings);
                 CapturedRun.of("backup", backup, "--verify").expect(0);
+                assertFormat5WaitsForTheLastNode(cluster, release, upgraded, to);
             }
         }
+    }
+
+    /** Starts with only node 0 upgraded. A cluster of 0.4.0 keeps the features of format 4 meanwhile. */
+    private static void assertFormat5WaitsForTheLastNode(StormCluster cluster, Release release, Namespace upgraded,
+            long directory) throws Exception {
+        for (int node = 1; node < StormCluster.NODES; node++) {
+            String message = assertThrows(NamespaceException.class, () -> fix(upgraded, directory)).getMessage();
+            assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
+            if (release.version().equals("0.4.0")) {
+                assertNotEquals(0,
+                        upgraded.sources().change(MOUNT, mkdir(upgraded, "followed" + node), CLAIM).lease().token());
+            }
+            cluster.upgrade(node);
+        }
+        Await.until("format 5 to be active", () -> {
+            try {
+                return fix(upgraded, directory).isFixed();
+            } catch (NamespaceException e) {
+                assertTrue(e.getMessage().contains("requires release 0.5.0"), e.getMessage());
+                return false;
+            }
+        });
+    }
+
+    private static SnapshotInfo fix(Namespace namespace, long directory) {
+        return namespace.createFixedSnapshot(MOUNT, directory, "v1", "", "", true);
     }
 
     private static long mkdir(Namespace namespace, String name) {
