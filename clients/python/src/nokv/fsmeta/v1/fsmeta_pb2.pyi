@@ -725,14 +725,16 @@ class DuRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
 
 class DuResponse(_message.Message):
-    __slots__ = ["bytes", "directories", "files"]
+    __slots__ = ["allocated_bytes", "bytes", "directories", "files"]
+    ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
     DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     FILES_FIELD_NUMBER: _ClassVar[int]
+    allocated_bytes: int
     bytes: int
     directories: int
     files: int
-    def __init__(self, files: _Optional[int] = ..., directories: _Optional[int] = ..., bytes: _Optional[int] = ...) -> None: ...
+    def __init__(self, files: _Optional[int] = ..., directories: _Optional[int] = ..., bytes: _Optional[int] = ..., allocated_bytes: _Optional[int] = ...) -> None: ...
 
 class EntryCondition(_message.Message):
     __slots__ = ["destination", "exists", "inode", "path", "version"]
@@ -1014,10 +1016,11 @@ class IndexInfo(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., xattr: _Optional[bytes] = ..., ready: bool = ...) -> None: ...
 
 class InodeInfo(_message.Message):
-    __slots__ = ["atime_ns", "created_ns", "ctime_ns", "gid", "inode", "link_count", "mode", "mtime_ns", "rdev", "size", "target", "type", "uid", "version"]
+    __slots__ = ["atime_ns", "created_ns", "ctime_ns", "facts", "gid", "inode", "link_count", "mode", "mtime_ns", "rdev", "size", "target", "type", "uid", "version"]
     ATIME_NS_FIELD_NUMBER: _ClassVar[int]
     CREATED_NS_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     INODE_FIELD_NUMBER: _ClassVar[int]
     LINK_COUNT_FIELD_NUMBER: _ClassVar[int]
@@ -1032,6 +1035,7 @@ class InodeInfo(_message.Message):
     atime_ns: int
     created_ns: int
     ctime_ns: int
+    facts: SourceFactsInfo
     gid: int
     inode: int
     link_count: int
@@ -1043,7 +1047,7 @@ class InodeInfo(_message.Message):
     type: InodeType
     uid: int
     version: int
-    def __init__(self, inode: _Optional[int] = ..., type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., link_count: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., created_ns: _Optional[int] = ..., version: _Optional[int] = ..., target: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, inode: _Optional[int] = ..., type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., link_count: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., created_ns: _Optional[int] = ..., version: _Optional[int] = ..., target: _Optional[bytes] = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ...) -> None: ...
 
 class InodeRange(_message.Message):
     __slots__ = ["first", "last"]
@@ -1456,7 +1460,8 @@ class NarrowSnapshotRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ...) -> None: ...
 
 class NewInodeSpec(_message.Message):
-    __slots__ = ["gid", "inherit_group", "mode", "rdev", "size", "target", "times", "type", "uid"]
+    __slots__ = ["facts", "gid", "inherit_group", "mode", "rdev", "size", "target", "times", "type", "uid"]
+    FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
     MODE_FIELD_NUMBER: _ClassVar[int]
@@ -1466,6 +1471,7 @@ class NewInodeSpec(_message.Message):
     TIMES_FIELD_NUMBER: _ClassVar[int]
     TYPE_FIELD_NUMBER: _ClassVar[int]
     UID_FIELD_NUMBER: _ClassVar[int]
+    facts: SourceFactsInfo
     gid: int
     inherit_group: bool
     mode: int
@@ -1475,7 +1481,7 @@ class NewInodeSpec(_message.Message):
     times: InodeTimes
     type: InodeType
     uid: int
-    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ...) -> None: ...
+    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ...) -> None: ...
 
 class OpenRequest(_message.Message):
     __slots__ = ["inode", "mount", "request_id", "session"]
@@ -1893,16 +1899,18 @@ class ReadChangesRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., after_id: _Optional[int] = ..., last_id: _Optional[int] = ..., after_version: _Optional[int] = ..., last_version: _Optional[int] = ..., path_prefix: _Optional[bytes] = ..., user: _Optional[str] = ..., requires_complete: bool = ..., limit: _Optional[int] = ...) -> None: ...
 
 class ReadDirPlusResponse(_message.Message):
-    __slots__ = ["entries", "next", "packed_entries", "version"]
+    __slots__ = ["entries", "next", "packed_entries", "packed_facts", "version"]
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
     NEXT_FIELD_NUMBER: _ClassVar[int]
     PACKED_ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    PACKED_FACTS_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     entries: _containers.RepeatedCompositeFieldContainer[EntryInfo]
     next: bytes
     packed_entries: bytes
+    packed_facts: bytes
     version: int
-    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ..., packed_facts: _Optional[bytes] = ...) -> None: ...
 
 class ReadDirRequest(_message.Message):
     __slots__ = ["accepts_packed", "after", "directory", "limit", "mount", "version", "with_content"]
@@ -2117,16 +2125,18 @@ class SessionInfo(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., session: _Optional[int] = ..., client: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., restore_id: _Optional[int] = ...) -> None: ...
 
 class SetAttrRequest(_message.Message):
-    __slots__ = ["atime_now", "atime_ns", "ctime_ns", "gid", "inode", "mode", "mount", "mtime_now", "mtime_ns", "request_id", "size", "size_at_least", "uid"]
+    __slots__ = ["atime_now", "atime_ns", "ctime_ns", "facts", "gid", "inode", "mode", "mount", "mtime_now", "mtime_ns", "refresh", "request_id", "size", "size_at_least", "uid"]
     ATIME_NOW_FIELD_NUMBER: _ClassVar[int]
     ATIME_NS_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     INODE_FIELD_NUMBER: _ClassVar[int]
     MODE_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     MTIME_NOW_FIELD_NUMBER: _ClassVar[int]
     MTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    REFRESH_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     SIZE_AT_LEAST_FIELD_NUMBER: _ClassVar[int]
     SIZE_FIELD_NUMBER: _ClassVar[int]
@@ -2134,17 +2144,19 @@ class SetAttrRequest(_message.Message):
     atime_now: bool
     atime_ns: int
     ctime_ns: int
+    facts: SourceFactsInfo
     gid: int
     inode: int
     mode: int
     mount: str
     mtime_now: bool
     mtime_ns: int
+    refresh: bool
     request_id: RequestId
     size: int
     size_at_least: bool
     uid: int
-    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., size_at_least: bool = ..., atime_now: bool = ..., mtime_now: bool = ...) -> None: ...
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., size_at_least: bool = ..., atime_now: bool = ..., mtime_now: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., refresh: bool = ...) -> None: ...
 
 class SetBlobOwnershipRequest(_message.Message):
     __slots__ = ["confirm", "mount", "share_with"]
@@ -2369,6 +2381,20 @@ class SnapshotSubtreeRequest(_message.Message):
     root_inode: int
     ttl_ms: int
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
+
+class SourceFactsInfo(_message.Message):
+    __slots__ = ["allocated_bytes", "birth_ns", "group_name", "inode", "owner_name"]
+    ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
+    BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
+    GROUP_NAME_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    OWNER_NAME_FIELD_NUMBER: _ClassVar[int]
+    allocated_bytes: int
+    birth_ns: int
+    group_name: str
+    inode: int
+    owner_name: str
+    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ...) -> None: ...
 
 class SourceHealthInfo(_message.Message):
     __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]

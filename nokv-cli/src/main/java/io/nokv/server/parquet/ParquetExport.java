@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.server.trees.Node;
 import java.io.OutputStream;
@@ -61,6 +62,11 @@ public final class ParquetExport implements Consumer<Node> {
               }
               optional binary location_version_id (STRING);
               optional binary location_etag (STRING);
+              optional int64 allocated_bytes;
+              optional binary owner_name (STRING);
+              optional binary group_name (STRING);
+              optional int64 source_inode;
+              optional int64 source_birth_ns;
             }""");
 
     private final ParquetOutput output;
@@ -73,6 +79,7 @@ public final class ParquetExport implements Consumer<Node> {
     @Override
     public void accept(Node node) {
         Attributes a = node.attributes();
+        SourceFacts facts = a.facts();
         Content content = Objects.requireNonNullElse(node.content(), Content.none(0));
         Object[] values = {node.mount(), NameEscapes.escape(node.path()), a.type().name(), a.inode(), a.linkCount(),
                 a.size(), a.mode(), Integer.toUnsignedLong(a.uid()), Integer.toUnsignedLong(a.gid()), a.rdev(),
@@ -84,7 +91,10 @@ public final class ParquetExport implements Consumer<Node> {
                 content.data().length == 0 ? null : NameEscapes.escape(content.data()),
                 content.kind() == Content.Kind.EXTENTS ? content : null,
                 content.versionId().isEmpty() ? null : content.versionId(),
-                content.etag().isEmpty() ? null : content.etag()};
+                content.etag().isEmpty() ? null : content.etag(), facts.knownAllocatedBytes(),
+                facts.ownerName().isEmpty() ? null : facts.ownerName(),
+                facts.groupName().isEmpty() ? null : facts.groupName(), facts.inode() == 0 ? null : facts.inode(),
+                facts.birthNs() == 0 ? null : facts.birthNs()};
         output.write(out -> {
             for (int i = 0; i < values.length; i++) {
                 if (values[i] != null) {

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -86,11 +87,31 @@ public final class JsonLines implements Consumer<Node>, AutoCloseable {
             writeContent(node.content());
             out.writeNumberField("limit_bytes", node.limitBytes());
             out.writeNumberField("limit_inodes", node.limitInodes());
+            writeFacts(a.facts());
             out.writeBooleanField("last", last);
             out.writeEndObject();
             out.writeRaw('\n');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Leaves out unknown values, so that the export of a tree without facts is that of earlier releases. */
+    private void writeFacts(SourceFacts facts) throws IOException {
+        if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
+            out.writeNumberField("allocated_bytes", facts.allocatedBytes());
+        }
+        if (!facts.ownerName().isEmpty()) {
+            out.writeStringField("owner_name", facts.ownerName());
+        }
+        if (!facts.groupName().isEmpty()) {
+            out.writeStringField("group_name", facts.groupName());
+        }
+        if (facts.inode() != 0) {
+            out.writeNumberField("source_inode", facts.inode());
+        }
+        if (facts.birthNs() != 0) {
+            out.writeNumberField("source_birth_ns", facts.birthNs());
         }
     }
 

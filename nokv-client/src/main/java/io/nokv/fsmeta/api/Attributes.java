@@ -9,9 +9,16 @@ package io.nokv.fsmeta.api;
  * @param rdev device number of a device inode, else 0
  * @param version the version that last changed this inode; 0 for a change of the reading transaction itself
  * @param target the target of a symlink, else null
+ * @param facts {@link SourceFacts#NONE} unless an import or a listing has stored some
  */
 public record Attributes(long inode, FileType type, int mode, int uid, int gid, long linkCount, long size, long rdev,
-        long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target) {
+        long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target, SourceFacts facts) {
+    public Attributes(long inode, FileType type, int mode, int uid, int gid, long linkCount, long size, long rdev,
+            long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target) {
+        this(inode, type, mode, uid, gid, linkCount, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, version, target,
+                SourceFacts.NONE);
+    }
+
     public boolean isDirectory() {
         return type == FileType.DIRECTORY;
     }

@@ -20,9 +20,16 @@ public sealed interface Mutation extends Operation {
     /**
      * Changes the given attributes; null leaves one alone. ctime becomes the time of the commit unless given. NOT_FOUND
      * when the inode does not exist; QUOTA_EXCEEDED when {@code size} grows past one.
+     *
+     * @param facts replaces all stored facts; null keeps those that {@linkplain SourceFacts#after remain true}
      */
     record SetAttr(String mount, long inode, Integer mode, Integer uid, Integer gid, Long size, Long atimeNs,
-            Long mtimeNs, Long ctimeNs, Set<SetAttrOption> options) implements Mutation {
+            Long mtimeNs, Long ctimeNs, Set<SetAttrOption> options, @Nullable SourceFacts facts) implements Mutation {
+        public SetAttr(String mount, long inode, Integer mode, Integer uid, Integer gid, Long size, Long atimeNs,
+                Long mtimeNs, Long ctimeNs, Set<SetAttrOption> options) {
+            this(mount, inode, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, options, null);
+        }
+
         public SetAttr(String mount, long inode, Integer mode, Integer uid, Integer gid, Long size, Long atimeNs,
                 Long mtimeNs, Long ctimeNs) {
             this(mount, inode, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, Set.of());
@@ -30,12 +37,22 @@ public sealed interface Mutation extends Operation {
 
         /** The same with these options alone. */
         public SetAttr with(SetAttrOption... chosen) {
-            return new SetAttr(mount, inode, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, Set.of(chosen));
+            return new SetAttr(mount, inode, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, Set.of(chosen), facts);
         }
 
         /** The same of another inode. */
         public SetAttr of(long other) {
-            return new SetAttr(mount, other, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, options);
+            return new SetAttr(mount, other, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, options, facts);
+        }
+
+        public SetAttr withFacts(@Nullable SourceFacts given) {
+            return new SetAttr(mount, inode, mode, uid, gid, size, atimeNs, mtimeNs, ctimeNs, options, given);
+        }
+
+        /** Returns a {@linkplain SetAttrOption#REFRESH refresh}. Null keeps the stored value. */
+        public static SetAttr refresh(String mount, long inode, @Nullable Long atimeNs, @Nullable SourceFacts facts) {
+            return new SetAttr(mount, inode, null, null, null, null, atimeNs, null, null, Set.of(SetAttrOption.REFRESH),
+                    facts);
         }
 
         public boolean has(SetAttrOption option) {
@@ -50,7 +67,12 @@ public sealed interface Mutation extends Operation {
         /** atime becomes the server's present time. */
         ATIME_NOW,
         /** mtime becomes the server's present time. */
-        MTIME_NOW
+        MTIME_NOW,
+        /**
+         * Stores only the atime and the facts, as an observation of the source. The inode keeps its ctime and its version, and no event is sent. A
+         * concurrent transaction on the inode does not conflict with it, unless the allocated bytes change.
+         */
+        REFRESH
     }
 
     /** A further name for a non-directory. IS_A_DIRECTORY for a directory, ALREADY_EXISTS, TOO_MANY_LINKS. */

@@ -8,12 +8,21 @@ package io.nokv.fsmeta.api;
  * @param inheritsGroup whether a parent with the setgid bit gives its group, and to a directory that bit, as in Linux
  */
 public record NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,
-        boolean inheritsGroup) {
+        boolean inheritsGroup, SourceFacts facts) {
     /** Nanoseconds since the epoch. */
     public record Times(long atimeNs, long mtimeNs, long ctimeNs) {}
 
     public NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target) {
         this(type, mode, uid, gid, size, rdev, times, target, false);
+    }
+
+    public NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,
+            boolean inheritsGroup) {
+        this(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, SourceFacts.NONE);
+    }
+
+    public NewInode withFacts(SourceFacts given) {
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, given);
     }
 
     public static NewInode file(int mode) {
@@ -30,6 +39,6 @@ public record NewInode(FileType type, int mode, int uid, int gid, long size, lon
 
     /** The same with the group of its parent, when that has the setgid bit. */
     public NewInode inheritingGroup() {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, true);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, true, facts);
     }
 }

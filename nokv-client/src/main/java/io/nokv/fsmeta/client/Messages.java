@@ -111,7 +111,7 @@ final class Messages {
     }
 
     private static DirPage dirPage(long directory, ReadDirPlusResponse response, long version) {
-        List<Entry> entries = PackedEntries.decode(directory, response.getPackedEntries());
+        List<Entry> entries = PackedEntries.decode(directory, response.getPackedEntries(), response.getPackedFacts());
         for (EntryInfo entry : response.getEntriesList()) {
             entries.add(WireValues.pageEntry(directory, entry));
         }

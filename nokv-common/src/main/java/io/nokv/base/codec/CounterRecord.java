@@ -10,7 +10,8 @@ import java.util.List;
  *
  * <pre>record = u8:headerBytes header varint:slots signedVarint*slots</pre>
  *
- * The header (magic, kind, schema version) is opaque here and survives every change. Immutable.
+ * The header (magic, kind, schema version) is opaque here and survives every change. A delta may append the next slot, which starts at 0, so
+ * that a release can add a counter to stored records. Immutable.
  */
 public final class CounterRecord {
     /** More slots than any record has; bounds what a decoder allocates. */
@@ -147,7 +148,7 @@ public final class CounterRecord {
 
     /** The record after {@code delta}, or null when the result would leave the delta's bounds. */
     public CounterRecord apply(Delta delta) {
-        long before = slots[checked(delta)];
+        long before = checked(delta, slots) < slots.length ? slots[delta.slot] : 0;
         long after = delta.on(before);
         return delta.refuses(before, after) ? null : with(delta.slot, after);
     }
@@ -156,13 +157,16 @@ public final class CounterRecord {
     public CounterRecord applyUnbounded(List<Delta> deltas) {
         long[] changed = slots.clone();
         for (Delta delta : deltas) {
-            changed[checked(delta)] = delta.on(changed[delta.slot]);
+            if (checked(delta, changed) == changed.length) {
+                changed = Arrays.copyOf(changed, changed.length + 1);
+            }
+            changed[delta.slot] = delta.on(changed[delta.slot]);
         }
         return new CounterRecord(changed, header);
     }
 
-    private int checked(Delta delta) {
-        if (delta.slot < 0 || delta.slot >= slots.length) {
+    private static int checked(Delta delta, long[] slots) {
+        if (delta.slot < 0 || delta.slot > slots.length || delta.slot >= MAX_SLOTS) {
             throw NokvException.invalid(
                     "cannot update a stored usage counter: slot " + delta.slot
                             + " is out of range for a counter record with " + slots.length
@@ -172,7 +176,7 @@ public final class CounterRecord {
     }
 
     private CounterRecord with(int slot, long value) {
-        long[] changed = slots.clone();
+        long[] changed = Arrays.copyOf(slots, Math.max(slots.length, slot + 1));
         changed[slot] = value;
         return new CounterRecord(changed, header);
     }

@@ -50,10 +50,17 @@ class CounterRecordTest {
     }
 
     @Test
+    void aDeltaAppendsTheNextSlot() {
+        CounterRecord record = new CounterRecord(HEADER, 1);
+        assertEquals(new CounterRecord(HEADER, 1, 5), record.apply(Delta.add(1, 5)));
+        assertEquals(new CounterRecord(HEADER, 1, 7), record.applyUnbounded(List.of(Delta.add(1, 5), Delta.add(1, 2))));
+    }
+
+    @Test
     void aSlotThatDoesNotExistIsTheCallersMistake() {
         CounterRecord record = new CounterRecord(HEADER, 1);
         assertEquals(FailureCode.INVALID_ARGUMENT,
-                assertThrows(NokvException.class, () -> record.apply(Delta.add(1, 1))).code());
+                assertThrows(NokvException.class, () -> record.apply(Delta.add(2, 1))).code());
         assertEquals(FailureCode.INVALID_ARGUMENT,
                 assertThrows(NokvException.class, () -> record.apply(Delta.add(-1, 1))).code());
         assertThrows(NokvException.class, () -> new CounterRecord(new byte[256]));

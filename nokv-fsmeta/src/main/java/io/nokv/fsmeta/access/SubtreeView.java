@@ -493,7 +493,9 @@ final class SubtreeView {
     private DiskUsage sumOfSeen(long directory, Runnable tick) {
         long files = 0;
         long directories = 1;
-        long bytes = all.getAttr(mount, directory).size();
+        Attributes own = all.getAttr(mount, directory);
+        long bytes = own.size();
+        long allocated = own.facts().countedBytes();
         Set<Long> linked = new HashSet<>();
         try (Rows<TreeEntry> tree = walk(directory, 0)) {
             for (TreeEntry next = tree.next(); next != null; next = tree.next()) {
@@ -502,13 +504,15 @@ final class SubtreeView {
                 if (found.isDirectory()) {
                     directories++;
                     bytes += found.size();
+                    allocated += found.facts().countedBytes();
                 } else if (found.linkCount() == 1 || linked.add(found.inode())) {
                     files++;
                     bytes += found.size();
+                    allocated += found.facts().countedBytes();
                 }
             }
         }
-        return new DiskUsage(files, directories, bytes);
+        return new DiskUsage(files, directories, bytes, allocated);
     }
 
     Rows<DirectoryCount> countBelow(long directory, int maxDepth) {

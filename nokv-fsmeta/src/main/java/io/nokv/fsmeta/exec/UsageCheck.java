@@ -88,7 +88,8 @@ final class UsageCheck {
         usage.recount(view, reads.mount, mount, scopes)
                 .forEach((scope, summed) -> sums.put(scope, new Sums(kept.get(scope), summed)));
         List<Difference> ofDirectories = new ArrayList<>();
-        long directories = directories(reads, ofDirectories, progress);
+        Map<Long, Long> unallocated = new TreeMap<>();
+        long directories = directories(reads, ofDirectories, unallocated, progress);
         Map<Long, Usage> wrong = new HashMap<>();
         for (Difference difference : ofDirectories) {
             long[] around = QuotaScopes.around(reads, quotas, difference.scope());
@@ -114,6 +115,7 @@ final class UsageCheck {
             });
             // Each of these corrects the scopes around its directory, too.
             ofDirectories.forEach(difference -> corrections.add(m -> correctDirectory(m, difference)));
+            unallocated.forEach((directory, bytes) -> corrections.add(m -> correctAllocated(m, directory, bytes)));
             commit(reads, corrections);
             totals.rebuild(reads.mount);
         }
@@ -127,8 +129,13 @@ final class UsageCheck {
                 difference.countedInodes() - difference.keptInodes());
     }
 
-    /** Counts each directory by itself. */
-    private long directories(NamespaceReads reads, List<Difference> differences, LongConsumer progress) {
+    /**
+     * Counts each directory by itself.
+     *
+     * @param unallocated receives the allocated bytes that a directory's counter lacks
+     */
+    private long directories(NamespaceReads reads, List<Difference> differences, Map<Long, Long> unallocated,
+            LongConsumer progress) {
         Map<Long, long[]> linked = linkedHomes(reads);
         long directories = 0;
         try (MountScan states = scan(reads, RowKind.DIRECTORY); MountScan entries = scan(reads, RowKind.DENTRY)) {
@@ -138,16 +145,20 @@ final class UsageCheck {
                 ports.scheduler().makeWay();
                 long directory = Inodes.directory(states.group());
                 DirectoryState state = NamespaceReads.decoded(states.key(), states.value(), DirectoryState::decode);
-                long[] sum = linked.getOrDefault(directory, new long[2]);
+                long[] sum = linked.getOrDefault(directory, new long[3]);
                 while (more && entries.group() <= states.group()) {
                     if (entries.group() == states.group()
                             && NamespaceReads.decoded(entries.key(), entries.value(),
                                     value -> DentryRecord.decode(value,
                                             directory)) instanceof DentryRecord.Embedded e) {
                         sum[0] += e.body().size();
+                        sum[2] += e.body().facts().countedBytes();
                         sum[1]++;
                     }
                     more = entries.next();
+                }
+                if (state.allocatedBytes() != sum[2]) {
+                    unallocated.put(directory, sum[2] - state.allocatedBytes());
                 }
                 if (state.bytes() != sum[0] || state.inodes() != sum[1]) {
                     differences.add(new Difference(directory, true, state.bytes(), state.inodes(), sum[0], sum[1]));
@@ -169,8 +180,9 @@ final class UsageCheck {
             while (rows.next()) {
                 if (NamespaceReads.decoded(rows.key(), rows.value(),
                         InodeRecord::decode) instanceof InodeRecord.Whole whole && whole.home() != 0) {
-                    long[] sum = homes.computeIfAbsent(whole.home(), _ -> new long[2]);
+                    long[] sum = homes.computeIfAbsent(whole.home(), _ -> new long[3]);
                     sum[0] += whole.body().size();
+                    sum[2] += whole.body().facts().countedBytes();
                     sum[1]++;
                 }
             }
@@ -211,6 +223,12 @@ final class UsageCheck {
         }
         if (counters != null && (isMount || m.quotas().quotas.containsKey(scope))) {
             counters.correct(m.txn, by);
+        }
+    }
+
+    private static void correctAllocated(MountChanges m, long directory, long bytes) {
+        if (m.reads.directory(directory) != null) {
+            new Effects(m).allocate(directory, bytes).write();
         }
     }
 

@@ -118,7 +118,10 @@ final class DirectoryCheck {
         for (long directory : directories) {
             Sums.Pair surplus = totals.surplus.get(directory);
             Sums.Pair charged = totals.linked.get(directory);
-            if (!surplus.equals(charged)) {
+            if (directory < 0 && surplus.first() != 0) {
+                context.finding(Kind.CHARGE, -directory, null, "the directory's counter of allocated bytes differs from"
+                        + " its inodes by " + surplus.first() + " bytes; run nokv quota check --repair");
+            } else if (!surplus.equals(charged)) {
                 context.lookUp(Keys.directory(context.mount.number(), Inodes.directory(Inodes.group(directory))),
                         row -> {
                             if (row == null) {

@@ -55,7 +55,10 @@ final class GroupCheck {
                 LinkNameRecord.verify(value);
                 checkLinkName(l);
             }
-            case RowKey.Directory _ -> totals.state = DirectoryState.decode(value);
+            case RowKey.Directory _ -> {
+                totals.state = DirectoryState.decode(value);
+                context.result.addAllocated(directory, totals.state.allocatedBytes());
+            }
             case RowKey.Counter _ -> context.result.counters.add(new SpanResult.Row(raw, value));
             case RowKey.Usage u -> {
                 Usage.decode(value);
@@ -107,6 +110,7 @@ final class GroupCheck {
             count(e.body(), true);
             ContentCheck.inode(context, inode, e.body());
             totals.bytes += e.body().size();
+            context.result.addAllocated(directory, -e.body().facts().countedBytes());
             totals.inodes++;
             totals.subdirectories += e.body().isDirectory() ? 1 : 0;
             if (e.body().isDirectory() != Inodes.mayBeDirectory(inode)) {
@@ -252,6 +256,7 @@ final class GroupCheck {
         }
         if (whole.home() != 0) {
             directories.addLinked(whole.home(), whole.body().size(), parents);
+            context.result.addAllocated(whole.home(), -whole.body().facts().countedBytes());
         }
     }
 

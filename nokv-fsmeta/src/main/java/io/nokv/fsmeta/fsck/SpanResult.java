@@ -36,6 +36,16 @@ final class SpanResult {
     /** The groups that extend beyond the span, in key order. */
     final List<GroupTotals> partialGroups = new ArrayList<>();
 
+    /**
+     * Adds to the difference between a directory's counter of allocated bytes and its inodes, which must be 0 in the end. It is kept in
+     * {@link #surplus} under the negated number, so that a mount without such bytes has the encoding of earlier releases.
+     */
+    void addAllocated(long directory, long bytes) {
+        if (bytes != 0) {
+            surplus.addNet(-directory, bytes);
+        }
+    }
+
     /** Adds the totals and sums of {@code other}, but not its lists. */
     void addSums(SpanResult other) {
         directories += other.directories;

@@ -19,6 +19,12 @@ final class Sums {
         pairs.merge(key, new Pair(first, second), (a, b) -> new Pair(a.first + b.first, a.second + b.second));
     }
 
+    /** Adds to the first sum, and drops the pair if it becomes zero. */
+    void addNet(long key, long first) {
+        add(key, first, 0);
+        pairs.remove(key, Pair.ZERO);
+    }
+
     void addAll(Sums other) {
         other.pairs.forEach((key, pair) -> add(key, pair.first, pair.second));
     }

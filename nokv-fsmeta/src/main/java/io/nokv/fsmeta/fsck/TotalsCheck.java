@@ -66,7 +66,8 @@ final class TotalsCheck {
 
     private static long combine(DirectoryTotals counts) {
         return counts.entries() * 0x9E3779B97F4A7C15L + counts.directories() * 0xC2B2AE3D27D4EB4FL
-                + counts.inodes() * 0x165667B19E3779F9L + counts.bytes();
+                + counts.inodes() * 0x165667B19E3779F9L + counts.allocatedBytes() * 0xD6E8FEB86659FD93L
+                + counts.bytes();
     }
 
     private static long mix(long value) {

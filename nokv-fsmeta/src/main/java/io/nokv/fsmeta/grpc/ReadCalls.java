@@ -177,7 +177,7 @@ final class ReadCalls {
         if (q.getAcceptsPacked()) {
             PackedEntries packed = new PackedEntries();
             readEntries(q, out, entry -> packed.add(entry, maxPageBytes));
-            return out.setPackedEntries(packed.finish()).build();
+            return out.setPackedEntries(packed.finish()).setPackedFacts(packed.finishFacts()).build();
         }
         int[] bytes = {0};
         readEntries(q, out, entry -> {

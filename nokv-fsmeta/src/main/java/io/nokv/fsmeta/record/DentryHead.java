@@ -11,6 +11,8 @@ import io.nokv.fsmeta.api.FileType;
 public final class DentryHead {
     private static final int HEADER = 3;
     private static final int TYPE_MASK = 7;
+    /** The flags that this reader must understand. The others only announce rows or fields behind the times. */
+    private static final int LEADING_FLAGS = InodeBody.CONTENT - 1;
     private static final int HIGHEST_TYPE = FileType.values().length;
 
     private static final int FILE = FileType.FILE.code();
@@ -27,6 +29,7 @@ public final class DentryHead {
     private boolean isRemote;
     private long inode;
     private int type;
+    private int bodyFlags;
     /** Mode, user and group as varints, which are read when they are asked for; else they are in the fields. */
     private long modeAndOwner;
     private boolean isInWord;
@@ -60,7 +63,8 @@ public final class DentryHead {
         if (at == end) {
             return false;
         }
-        type = bytes[at++] & ~InodeBody.CONTENT;
+        bodyFlags = bytes[at++];
+        type = bodyFlags & LEADING_FLAGS;
         if (!isRemote) {
             // With a device number it is no common one.
             if ((type & ~TYPE_MASK) != 0) {
@@ -96,7 +100,8 @@ public final class DentryHead {
         }
         isRemote = false;
         inode = Inodes.of(Inodes.group(parent), VarintWord.value(word, length));
-        type = array[next + length] & ~InodeBody.CONTENT;
+        bodyFlags = array[next + length];
+        type = bodyFlags & LEADING_FLAGS;
         next += length + 1;
         if (attributes) {
             word = VarintWord.at(array, next);
@@ -167,7 +172,7 @@ public final class DentryHead {
         }
         int length = VarintWord.length(VarintWord.at(array, from + HEADER + 1));
         int type = from + HEADER + 1 + length;
-        return length < VarintWord.BYTES && type + 1 < to && (array[type] & ~InodeBody.CONTENT) == FILE ? type + 1 : -1;
+        return length < VarintWord.BYTES && type + 1 < to && (array[type] & LEADING_FLAGS) == FILE ? type + 1 : -1;
     }
 
     private void body(boolean times) {
@@ -221,9 +226,11 @@ public final class DentryHead {
     public void take(DentryRecord record) {
         inode = record.inode();
         type = record.type().code();
+        bodyFlags = 0;
         isRemote = record instanceof DentryRecord.Remote;
         if (record instanceof DentryRecord.Embedded(long _, InodeBody body)) {
             isInWord = false;
+            bodyFlags = body.keptVersion() == 0 ? 0 : InodeBody.KEPT_VERSION;
             mode = body.mode();
             uid = Integer.toUnsignedLong(body.uid());
             gid = Integer.toUnsignedLong(body.gid());
@@ -246,6 +253,11 @@ public final class DentryHead {
     /** Whether the attributes are in the inode's own row, and not here. */
     public boolean isRemote() {
         return isRemote;
+    }
+
+    /** Returns whether the inode's version is {@linkplain InodeBody#keptVersion in the record} instead of being that of the row. */
+    public boolean hasKeptVersion() {
+        return (bodyFlags & InodeBody.KEPT_VERSION) != 0;
     }
 
     public boolean isDirectory() {

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.JournalEntry.Place;
 import io.nokv.fsmeta.api.JournalEntry.State;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.nio.charset.StandardCharsets;
@@ -121,7 +122,7 @@ public final class JournalPage {
         boolean hasXattrs = xattrs == null || !xattrs.isEmpty();
         boolean hasContent = !state.location().isEmpty() || !state.checksum().isEmpty();
         new InodeBody(a.type(), a.mode(), a.uid(), a.gid(), a.size(), a.rdev(), a.atimeNs(), a.mtimeNs(), a.ctimeNs(),
-                a.createdNs(), a.target(), hasXattrs, hasContent).write(out);
+                a.createdNs(), a.target(), hasXattrs, hasContent, SourceFacts.NONE, 0).write(out);
         out.varint(a.linkCount()).signedVarint(version - a.version());
         if (a.isDirectory()) {
             out.signedVarint(a.mtimeNs() - a.createdNs()).signedVarint(a.ctimeNs() - a.createdNs());

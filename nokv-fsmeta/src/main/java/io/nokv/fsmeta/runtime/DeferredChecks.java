@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.record.RefreshedRows;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.txn.View.Versioned;
 import java.util.ArrayList;
@@ -112,7 +113,8 @@ final class DeferredChecks {
                 }
             } else if (rows.get(i) == null) {
                 absent.computeIfAbsent(since, _ -> new ArrayList<>()).add(keys.get(i));
-            } else if (rows.get(i).version() > since) {
+            } else if (rows.get(i).version() > since
+                    && !RefreshedRows.mayOverwrite(viewAt.apply(since), keys.get(i), rows.get(i))) {
                 return keys.get(i);
             }
         }

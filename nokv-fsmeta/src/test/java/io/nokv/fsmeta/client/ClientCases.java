@@ -32,6 +32,7 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -331,6 +332,29 @@ public abstract class ClientCases {
     }
 
     /** More than one message has, or one transaction. */
+    @Test
+    void factsAndRefreshesCrossTheNetwork() {
+        NamespaceClient client = client(true);
+        long directory = mkdir(ROOT, "d");
+        SourceFacts sparse = new SourceFacts(0, "zoë", "staff", -7, 12);
+        SourceFacts odd = new SourceFacts(1_001, "root", "root", 0, 0);
+        List<MutationResult> made = client.transact(List.of(
+                new Mutation.Create(mount, directory, FileName.of("a"), NewInode.file(0)),
+                new Mutation.Create(mount, directory, FileName.of("b"), NewInode.file(0).withFacts(sparse)),
+                new Mutation.Create(mount, directory, FileName.of("c"), NewInode.file(0)),
+                new Mutation.Create(mount, directory, FileName.of("d"), NewInode.file(0))), null);
+        assertEquals(sparse, made.get(1).entry().attributes().facts());
+        Attributes before = made.get(2).entry().attributes();
+        Attributes after = client.apply(Mutation.SetAttr.refresh(mount, before.inode(), 5L, odd), null).entry()
+                .attributes();
+        assertEquals(List.of(5L, before.ctimeNs(), before.version()),
+                List.of(after.atimeNs(), after.ctimeNs(), after.version()));
+        assertEquals(List.of(SourceFacts.NONE, sparse, odd, SourceFacts.NONE),
+                client.readDirPlus(mount, directory, null, 10, 0).entries().stream()
+                        .map(entry -> entry.attributes().facts()).toList());
+        assertEquals(new DiskUsage(4, 1, 0, 1_001), client.du(mount, directory, 0));
+    }
+
     @Test
     void aTreeIsComparedCopiedAndSetBack() {
         int files = 2_500;

@@ -305,7 +305,9 @@ class SubtreeTotalsTest {
     @Test
     void fsckFindsWrongTotalsAndARepairRebuildsThem() {
         long top = built();
-        for (DirectoryTotals error : List.of(new DirectoryTotals(0, 0, 0, 0, 1), new DirectoryTotals(0, 1, 0, 0, 0))) {
+        for (DirectoryTotals error : List.of(new DirectoryTotals(0, 0, 0, 0, 1, 0),
+                new DirectoryTotals(0, 1, 0, 0, 0, 0),
+                new DirectoryTotals(0, 0, 0, 0, 0, 1))) {
             write(txn -> {
                 byte[] key = Keys.totalsPage(NUMBER, TotalsPage.number(top));
                 DirectoryTotals[] slots = TotalsPage.decode(TotalsPage.number(top), txn.get(key));

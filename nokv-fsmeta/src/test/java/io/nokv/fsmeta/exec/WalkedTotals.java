@@ -42,7 +42,9 @@ final class WalkedTotals {
         entries.forEach(entry -> inodes.put(entry.inode(), entry.attributes()));
         long directories = inodes.values().stream().filter(Attributes::isDirectory).count();
         assertEquals(new DiskUsage(inodes.size() - directories, directories,
-                inodes.values().stream().mapToLong(Attributes::size).sum()), view.du(MOUNT, directory, () -> {}),
+                inodes.values().stream().mapToLong(Attributes::size).sum(),
+                inodes.values().stream().mapToLong(inode -> inode.facts().countedBytes()).sum()),
+                view.du(MOUNT, directory, () -> {}),
                 "usage of " + directory);
         Rows<DirectoryCount> names = view.totalsBelow(MOUNT, directory, false, () -> {});
         if (names != null) {

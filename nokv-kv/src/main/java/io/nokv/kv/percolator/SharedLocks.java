@@ -67,9 +67,10 @@ final class SharedLocks {
 
     /** Returns whether the changes commute, and each is within its bounds after any subset of the others. */
     private static boolean fitInAnyOrder(CounterRecord newest, List<List<Delta>> changes) {
-        int slots = newest.slots();
+        // A delta may append a slot.
+        int slots = Math.min(newest.slots() + 1, CounterRecord.MAX_SLOTS);
         long[] lowest = new long[slots];
-        for (int slot = 0; slot < slots; slot++) {
+        for (int slot = 0; slot < newest.slots(); slot++) {
             lowest[slot] = newest.slot(slot);
         }
         long[] highest = lowest.clone();

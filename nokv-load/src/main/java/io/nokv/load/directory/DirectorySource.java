@@ -3,13 +3,16 @@ package io.nokv.load.directory;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -153,11 +156,16 @@ final class DirectorySource implements TreeSource {
     }
 
     @Override
-    public void overwrites(PathEntry entry) {
+    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how) {
         MovedLabels moved = labels;
         if (moved != null) {
-            moved.overwritten(entry.path);
+            moved.displace(path, stored, storedLabels, how);
         }
+    }
+
+    @Override
+    public boolean keepsLabels() {
+        return !options.xattrs();
     }
 
     /** As in rsync, nothing more is deleted after a failure. */

@@ -5,8 +5,10 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.OwnerNames;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.EntryField;
@@ -39,6 +41,13 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         entry.set(EntryField.CTIME, status.ctimeNs());
         entry.set(EntryField.INODE, status.inode());
         entry.set(EntryField.LINK_COUNT, status.linkCount());
+        entry.set(EntryField.SOURCE_INODE, status.inode());
+        entry.set(EntryField.SOURCE_BIRTH, status.birthNs());
+        if (status.allocatedBytes() >= 0 && status.allocatedBytes() <= SourceFacts.MAX_ALLOCATED_BYTES) {
+            entry.set(EntryField.ALLOCATED_BYTES, status.allocatedBytes());
+        }
+        entry.ownerName = OwnerNames.USERS.of(status.uid());
+        entry.groupName = OwnerNames.GROUPS.of(status.gid());
         if (options.xattrs()) {
             readXattrs(entry, directory, name);
         }

@@ -3,6 +3,8 @@ package io.nokv.load.directory;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.directory.PathReader.Found;
 import io.nokv.load.directory.PathReader.State;
@@ -10,10 +12,12 @@ import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.follow.Problems;
 import io.nokv.load.input.InputException;
+import io.nokv.load.posix.AccessTimes;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.ImportedXattrs;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
@@ -83,6 +87,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final TreeEdits edits;
     private final SharedNames links;
     private final Renames renames;
+    private final RecentMoves recent;
     private final @Nullable WatchTree watches;
     /** The new and the moved directories, which may have got entries before they were watched. */
     private final Sweep arrivals;
@@ -99,6 +104,9 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     /** Not null during a comparison. */
     private volatile @Nullable MovedLabels labels;
+    /** The time of the hint that has led to the current write, or {@link Hints#NEVER} for a write of the comparison. */
+    private volatile long writeCause;
+    private volatile boolean lacksAccessTimes;
     private boolean followsLoss;
     /** Whether a write has exceeded a limit since the start of the last comparison. */
     private boolean lacksEntries;
@@ -135,6 +143,7 @@ public final class LocalMirror implements Mirror, TreeSource {
             return status != null && FileId.of(status).equals(file);
         });
         this.renames = new Renames(edits, this::status, watching == Watching.NONE);
+        this.recent = new RecentMoves(edits, scratch);
         this.arrivals = new Sweep(edits, this::names);
         this.comparison = new Sweep(edits, this::names);
         this.watches = watching == Watching.NONE ? null : new WatchTree(context.hints());
@@ -162,6 +171,7 @@ public final class LocalMirror implements Mirror, TreeSource {
         // An entry that went into an arrival left before that was swept, so its hint was taken by the last poll at the latest.
         long needed = Math.min(polled, pendingSince());
         arrived.values().removeIf(arrival -> arrival.swept < needed);
+        recent.expire(needed);
         polled = Hints.now();
         arrived.replaceAll((_, arrival) -> arrival.swept == Hints.NEVER && arrival.since < arrivals.since()
                 ? new Arrival(arrival.since, polled)
@@ -224,6 +234,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public void apply(Hints.Batch batch) {
+        writeCause = batch.since();
         renames.apply(batch.moves(), problems, this::setAside);
         batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(PATHS_PER_STEP)).forEach(paths -> {
             State state = reader.read(paths);
@@ -238,12 +249,14 @@ public final class LocalMirror implements Mirror, TreeSource {
                     arrived.put(path, new Arrival(batch.since(), Hints.NEVER));
                 }
             }
+            recent.addHinted(state.found());
             write(state, batch.since());
         });
     }
 
     /** Writes the found entries, and notes the absent ones for a second look. */
     private void write(State state, long since) {
+        writeCause = since;
         links.startBatch();
         for (Found found : state.found()) {
             PathEntry entry = found.entry();
@@ -292,20 +305,11 @@ public final class LocalMirror implements Mirror, TreeSource {
                 (cause == Hints.NEVER || mayHaveMoved ? unexplained : gone).put(path, stored.get(path));
             }
         }
-        // The kernel reports only half of a rename into a directory that is too new to be watched.
-        try (MovedLabels recent = new MovedLabels(edits, arrived.isEmpty() ? 0 : context.namespace().readVersion(),
-                scratch)) {
-            Map<String, Entry> deletable = new HashMap<>(arrived.isEmpty() ? gone : recent.unlabelled(gone));
-            deletable.putAll(labels == null ? unexplained : labels.unlabelled(unexplained));
-            remove(state, deletable, due, since);
-            long latest = due.stream().mapToLong(path -> absences.getOrDefault(path, UNEXPLAINED).seen).max().orElse(0);
-            boolean mustWait = recent.keepsAny() && arrivals.since() <= latest;
-            if (!mustWait) {
-                recent.finish(arrived.keySet(), this::removeAbsent);
-            }
-            due.stream().filter(path -> !mustWait || !gone.containsKey(path) || deletable.containsKey(path))
-                    .forEach(absences::remove);
-        }
+        Map<String, Entry> deletable = recent.unlabelled(gone, path -> absences.getOrDefault(path, UNEXPLAINED).since,
+                !arrived.isEmpty());
+        deletable.putAll(labels != null && labels.acceptsDepartures() ? labels.unlabelled(unexplained) : unexplained);
+        remove(state, deletable, due, since);
+        due.forEach(absences::remove);
         return true;
     }
 
@@ -407,17 +411,21 @@ public final class LocalMirror implements Mirror, TreeSource {
         listed = Hints.NEVER;
         labels = new MovedLabels(edits, context.namespace().readVersion(), scratch);
         hasFailed = false;
+        counters.refreshesUnsupported = false;
         lackedWatches = lacksWatches;
         lacksWatches = false;
         repaired = 0;
         comparisonStart = Hints.now();
         comparison.add("", comparisonStart);
+        checkAccessTimes();
     }
 
     @Override
     public boolean work() {
         boolean isBusy = confirmAbsences();
         isBusy |= sweep(arrivals, true);
+        recent.settle(Math.min(polled - 2 * WatchTree.PAIRING_NANOS, arrivals.since()), absentSince(), arrived.keySet(),
+                labels, this::removeAbsent);
         MovedLabels moved = labels;
         if (moved != null && sweep(comparison, false)) {
             return true;
@@ -425,14 +433,16 @@ public final class LocalMirror implements Mirror, TreeSource {
         listed = Math.min(listed, Hints.now());
         if (moved != null && absences.values().stream().allMatch(absence -> absence.seen > listed)) {
             // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
+            moved.moveLabels(List.of(""), Map.of(), recent::protect);
             if (!lacksEntries) {
-                moved.finish(List.of(""), this::removeAbsent);
+                moved.removeKept(this::removeAbsent);
             } else if (moved.keepsAny()) {
                 keep("");
             }
             moved.close();
             labels = null;
             clearConditions();
+            checkAccessTimes();
         }
         return isBusy;
     }
@@ -480,8 +490,21 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public long pendingSince() {
-        return Math.min(arrivals.since(),
-                absences.values().stream().mapToLong(Absence::since).min().orElse(Hints.NEVER));
+        return Math.min(Math.min(arrivals.since(), absentSince()), recent.since());
+    }
+
+    private long absentSince() {
+        return absences.values().stream().mapToLong(Absence::since).min().orElse(Hints.NEVER);
+    }
+
+    private void checkAccessTimes() {
+        lacksAccessTimes = Stream.concat(Stream.of(""), mounts.paths().stream())
+                .anyMatch(path -> AccessTimes.areDisabled(entries.localPath(BytePaths.bytes(path))));
+    }
+
+    @Override
+    public SourceHealth.AccessTimes accessTimes() {
+        return lacksAccessTimes ? SourceHealth.AccessTimes.NOT_MAINTAINED : SourceHealth.AccessTimes.MAINTAINED;
     }
 
     @Override
@@ -500,10 +523,12 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public void overwrites(PathEntry entry) {
+    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how) {
         MovedLabels moved = labels;
-        if (moved != null) {
-            moved.overwritten(entry.path);
+        if (writeCause == Hints.NEVER && moved != null && moved.acceptsDepartures()) {
+            moved.displace(path, stored, storedLabels, how);
+        } else {
+            recent.displace(writeCause, path, stored, storedLabels, how);
         }
     }
 
@@ -558,6 +583,7 @@ public final class LocalMirror implements Mirror, TreeSource {
             labels.close();
         }
         threads.close();
+        recent.close();
         posix.close();
     }
 }

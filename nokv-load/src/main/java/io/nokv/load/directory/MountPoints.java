@@ -25,18 +25,24 @@ final class MountPoints {
 
     /** Records a directory, and returns whether it has lost its file system. */
     boolean isUnmounted(String path, FileStatus directory, long parentDevice) {
-        if (directory.device() != parentDevice) {
+        // A bind mount can have the device of its parent.
+        if (directory.device() != parentDevice || directory.isMountRoot()) {
             paths.add(path);
             return false;
         }
         return paths.contains(path);
     }
 
+    /** Returns the paths at which a file system has been seen. */
+    List<String> paths() {
+        return List.copyOf(paths);
+    }
+
     void forget(String removed) {
         paths.removeIf(path -> path.equals(removed) || path.startsWith(removed + "/"));
     }
 
-    /** Returns whether the top directory is not the one that was followed before. A bind mount does not show in device numbers. */
+    /** Returns whether the top directory is not the one that was followed before.  Linux reports bind mounts only since version 5.8. */
     boolean isOtherTop(FileStatus top) {
         return top.inode() != topInode;
     }

@@ -5,77 +5,94 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identifiers;
-import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.api.XattrName;
+import io.nokv.load.directory.LabelChanges.Kind;
 import io.nokv.load.list.ExternalSorter;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries labels across the renames that a comparison sees as a deletion and a creation. An absent entry with labels is kept until the comparison ends.
- * Its labels then go to the new entry with the same type, size, mtime, mode and owner. If several entries share those, a pair must have a longer common
- * end of their paths than either has with any other entry. An entry also counts as new if the comparison has overwritten those attributes. Thread-safe.
+ * Carries labels across the moves that are not repeated as renames. It collects <em>departures</em>: the labelled entries whose paths are absent in the
+ * source, or hold another file. At the end it finds the <em>arrivals</em>, which are the entries with the same {@link FileIdentity}, and moves the labels
+ * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, so a crash loses no label. Thread-safe.
  */
 final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
     private static final int BATCH = 1_000;
     private static final int BATCH_BYTES = 1 << 20;
-    /** The length of the attributes that start a sort key. The names of the path follow, the last one first, each ended by NUL. */
-    private static final int IDENTITY_BYTES = 1 + 2 * Long.BYTES + 3 * Integer.BYTES;
+    private static final int FILTER_BITS = 1 << 22;
+    private static final Displacement[] DISPLACEMENTS = Displacement.values();
 
     /**
-     * An absent or a new entry.
+     * A departure or an arrival.
      *
-     * @param millis the time of its last change if it is absent, and otherwise that of its creation, or of the start of the comparison that has
-     *            overwritten it
+     * @param how null for an arrival and for an absent path
+     * @param millis the time of an arrival's creation or last change; for a departure, the earliest such time that an arrival may have
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Candidate(byte[] key, boolean isNew, long millis, long inode, long ctimeNs, List<Xattr> labels) {}
+    private record Candidate(byte[] key, boolean isArrival, @Nullable Displacement how, long millis, long inode,
+            FileType type, long ctimeNs, String path, List<Xattr> labels) {}
+
+    /** A change of the entry that is at a path in the end. */
+    private record AtPath(String path, Kind kind, Candidate departure) {}
 
     private final TreeEdits edits;
-    private final ExternalSorter candidates;
-    private final ExternalSorter kept;
-    /** The paths of the overwritten entries. It has its own lock, because {@link #finish} waits for writers that report such entries. */
-    private final ExternalSorter overwritten;
-    /** Guarded by {@link #overwritten}. */
-    private boolean acceptsOverwritten = true;
     private final long startMillis;
-    /** No entry that was created before this time can be the new name of a labelled one. */
-    private long earliestMillis;
+    /** The candidates with a source inode, and those that have only their attributes. */
+    private final ExternalSorter identified;
+    private final ExternalSorter unidentified;
+    private final ExternalSorter kept;
+    private final LabelChanges changes;
+    /** The kinds of identity that departures have, and a hash filter of their source inodes. */
+    private final Set<FileIdentity> identities = EnumSet.noneOf(FileIdentity.class);
+    private final BitSet sourceInodes = new BitSet();
+    private final List<AtPath> atPaths = new ArrayList<>();
+    private long atPathBytes;
+    /** No entry that was created before this time can be the arrival of an unidentified departure. */
+    private long earliestMillis = Long.MAX_VALUE;
     private @Nullable Boolean canScan;
     private boolean keepsAny;
+    /** Whether the search for arrivals has started, is complete, and has been turned into changes. */
+    private boolean isEnding;
     private boolean hasScanned;
+    private boolean hasMatched;
 
-    /** @param version a version from before the comparison */
+    /** @param version a version from before the first write; 0 if {@link #moveLabels} is given only entries that have just arrived */
     MovedLabels(TreeEdits edits, long version, TemporarySpace scratch) {
         this.edits = edits;
-        this.candidates = new ExternalSorter(scratch, SORT_BYTES);
+        this.identified = new ExternalSorter(scratch, SORT_BYTES);
+        this.unidentified = new ExternalSorter(scratch, SORT_BYTES);
         this.kept = new ExternalSorter(scratch, SORT_BYTES);
-        this.overwritten = new ExternalSorter(scratch, SORT_BYTES);
+        this.changes = new LabelChanges(edits, scratch);
         this.startMillis = millisOf(version);
-        this.earliestMillis = startMillis;
     }
 
     private static long millisOf(long version) {
         return version >>> Identifiers.VERSION_LOGICAL_BITS;
     }
 
-    /** Records absent entries, and returns those that have no label on or below them. The others are kept for {@link #finish}. */
+    /** Records absent entries, and returns those that have no label on or below them. The others are kept for {@link #removeKept}. */
     synchronized Map<String, Entry> unlabelled(Map<String, Entry> absent) {
         if (absent.isEmpty() || !canScan()) {
             return absent;
@@ -84,17 +101,9 @@ final class MovedLabels implements AutoCloseable {
         List<List<Xattr>> labels = edits.labels(List.copyOf(absent.values()));
         int index = 0;
         for (Map.Entry<String, Entry> root : absent.entrySet()) {
-            boolean[] isLabelled = {addAbsent(root.getKey(), root.getValue(), labels.get(index++))};
-            if (root.getValue().attributes().isDirectory()) {
-                edits.scan(root.getValue().inode(), page -> {
-                    List<List<Xattr>> below = edits.labels(page.stream().map(TreePage.Item::entry).toList());
-                    for (int i = 0; i < page.size(); i++) {
-                        isLabelled[0] |= addAbsent(root.getKey() + "/" + pathOf(page.get(i)), page.get(i).entry(),
-                                below.get(i));
-                    }
-                });
-            }
-            if (isLabelled[0]) {
+            boolean isLabelled = addDeparture(root.getKey(), root.getValue().attributes(), labels.get(index++), null);
+            isLabelled |= addBelow(root.getKey(), root.getValue());
+            if (isLabelled) {
                 keepsAny = true;
                 kept.add(BytePaths.bytes(root.getKey()), root.getKey().length(), root.getKey().length());
             } else {
@@ -104,13 +113,26 @@ final class MovedLabels implements AutoCloseable {
         return deletable;
     }
 
-    /** Records an entry that was updated in place, because a labelled entry may have been moved over it. */
-    void overwritten(byte[] path) {
-        synchronized (overwritten) {
-            if (acceptsOverwritten) {
-                overwritten.add(path, path.length, path.length);
+    /** Records an entry whose path another file takes. */
+    synchronized void displace(String path, Entry stored, List<Xattr> labels, Displacement how) {
+        if (canScan()) {
+            addDeparture(path, stored.attributes(), labels, how);
+            if (how == Displacement.DELETED) {
+                addBelow(path, stored);
             }
         }
+    }
+
+    /** Records that another instance has moved labels to an inode. */
+    synchronized void protect(long inode, List<Xattr> labels) {
+        if (!hasMatched && !identities.isEmpty()) {
+            changes.add(inode, Kind.PROTECT, labels);
+        }
+    }
+
+    /** Returns false once {@link #moveLabels} has been called. */
+    synchronized boolean acceptsDepartures() {
+        return !isEnding;
     }
 
     /** A user who is subject to POSIX permissions cannot list whole trees. */
@@ -129,115 +151,230 @@ final class MovedLabels implements AutoCloseable {
         return canScan;
     }
 
-    private static String pathOf(TreePage.Item item) {
+    private static String pathOf(String root, TreePage.Item item) {
         String key = BytePaths.of(item.key());
-        return key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
+        return BytePaths.join(root, BytePaths.bytes(key.endsWith("/") ? key.substring(0, key.length() - 1) : key));
     }
 
-    private boolean addAbsent(String path, Entry entry, List<Xattr> labels) {
-        long millis = Math.min(startMillis, millisOf(entry.attributes().version()));
-        add(path, entry.attributes(), false, millis, labels);
+    /** Records everything below a directory as absent, and returns whether it has a label. */
+    private boolean addBelow(String path, Entry stored) {
+        boolean[] isLabelled = {false};
+        if (stored.attributes().isDirectory()) {
+            edits.scan(stored.inode(), page -> {
+                List<List<Xattr>> labels = edits.labels(page.stream().map(TreePage.Item::entry).toList());
+                for (int i = 0; i < page.size(); i++) {
+                    isLabelled[0] |= addDeparture(pathOf(path, page.get(i)), page.get(i).entry().attributes(),
+                            labels.get(i), null);
+                }
+            });
+        }
+        return isLabelled[0];
+    }
+
+    /** Returns whether the entry has labels. One without them matters only as a rival of an unidentified departure. */
+    private boolean addDeparture(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how) {
+        FileIdentity identity = FileIdentity.of(of);
+        if (identity == FileIdentity.ATTRIBUTES) {
+            long millis = startMillis == 0 ? millisOf(of.version()) : Math.min(startMillis, millisOf(of.version()));
+            add(identity, of, false, how, millis, path, labels);
+            earliestMillis = labels.isEmpty() ? earliestMillis : Math.min(earliestMillis, millis);
+        } else if (!labels.isEmpty()) {
+            // A snapshot of the file system has the same identities, and must not take the labels of a file that is saved.
+            add(identity, of, false, how, how == null ? 0 : startMillis, path, labels);
+            sourceInodes.set(filterBit(of.facts().inode()));
+        }
         if (!labels.isEmpty()) {
-            earliestMillis = Math.min(earliestMillis, millis);
+            identities.add(identity);
         }
         return !labels.isEmpty();
     }
 
-    private void add(String path, Attributes of, boolean isNew, long millis, List<Xattr> labels) {
-        ByteWriter out = new ByteWriter().u8(of.type().code()).u64(of.size()).u64(of.mtimeNs()).u32(of.mode())
-                .u32(of.uid()).u32(of.gid());
-        List.of(path.split("/", -1)).reversed().forEach(name -> out.raw(BytePaths.bytes(name)).u8(0));
-        int keyLength = out.size();
-        out.u8(isNew ? 1 : 0).u64(millis).u64(of.inode()).u64(of.ctimeNs());
-        labels.forEach(label -> out.bytes(label.name().bytes()).bytes(label.value()));
-        candidates.add(out.array(), keyLength, out.size());
+    private static int filterBit(long sourceInode) {
+        return Long.hashCode(sourceInode) & (FILTER_BITS - 1);
     }
 
-    private static Candidate decode(byte[] key, byte[] value) {
-        ByteReader in = new ByteReader(value);
-        Candidate candidate = new Candidate(key, in.u8() == 1, in.u64(), in.u64(), in.u64(), new ArrayList<>());
-        while (in.remaining() > 0) {
-            candidate.labels.add(new Xattr(XattrName.of(in.bytes()), in.bytes()));
+    private void addArrival(String path, Attributes of) {
+        long changed = millisOf(of.version());
+        long created = TimeUnit.NANOSECONDS.toMillis(of.createdNs());
+        for (FileIdentity identity : identities) {
+            if (identity != FileIdentity.ATTRIBUTES) {
+                if (of.facts().inode() != 0 && sourceInodes.get(filterBit(of.facts().inode()))) {
+                    add(identity, of, true, null, changed, path, List.of());
+                }
+            } else if (created >= earliestMillis) {
+                add(identity, of, true, null, created, path, List.of());
+            } else if (startMillis != 0 && changed > startMillis) {
+                // A labelled file may have been moved over this one.
+                add(identity, of, true, null, changed, path, List.of());
+            }
         }
-        return candidate;
     }
 
+    /** The key of an identified candidate puts arrivals first. That of another ends with the names of its path, the last one first. */
+    @SuppressWarnings("EnumOrdinal") // Only in a temporary file.
+    private void add(FileIdentity identity, Attributes of, boolean isArrival, @Nullable Displacement how, long millis,
+            String path, List<Xattr> labels) {
+        ByteWriter out = identity.key(of);
+        if (identity == FileIdentity.ATTRIBUTES) {
+            List.of(path.split("/", -1)).reversed().forEach(name -> out.raw(BytePaths.bytes(name)).u8(0));
+        } else {
+            out.u8(isArrival ? 0 : 1);
+        }
+        int keyLength = out.size();
+        out.u8(isArrival ? 1 : 0).u8(how == null ? 0 : 1 + how.ordinal()).u64(millis).u64(of.inode())
+                .u8(of.type().code()).u64(of.ctimeNs()).bytes(BytePaths.bytes(path));
+        LabelChanges.write(labels, out);
+        (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(out.array(), keyLength, out.size());
+    }
+
+    private static Candidate decode(ExternalSorter.Cursor at) {
+        ByteReader in = new ByteReader(at.value());
+        boolean isArrival = in.u8() == 1;
+        int how = in.u8();
+        return new Candidate(at.key(), isArrival, how == 0 ? null : DISPLACEMENTS[how - 1], in.u64(), in.u64(),
+                FileType.ofCode(in.u8()), in.u64(), BytePaths.of(in.bytes()), LabelChanges.read(in));
+    }
+
+    /** Returns whether an absent entry is kept for its labels. */
     synchronized boolean keepsAny() {
         return keepsAny;
     }
 
+    /** Returns whether a labelled entry has departed. */
+    synchronized boolean hasDepartures() {
+        return !identities.isEmpty();
+    }
+
     /**
-     * Copies the labels, and then passes the paths of the kept entries to {@code remove}, in batches. After a failure it can be called again.
+     * Moves the labels of all departures. After a failure it can be called again.
      *
-     * @param roots the directories below which the new entries are
+     * @param roots the directories below which the arrivals are
+     * @param further other paths that may be arrivals, with their source inodes
+     * @param received is called with each inode that has received labels
      */
-    synchronized void finish(Collection<String> roots, Consumer<List<String>> remove) {
-        if (!keepsAny) {
+    synchronized void moveLabels(Collection<String> roots, Map<String, Long> further,
+            @Nullable BiConsumer<Long, List<Xattr>> received) {
+        isEnding = true;
+        if (identities.isEmpty()) {
             return;
         }
         if (!hasScanned) {
-            synchronized (overwritten) {
-                acceptsOverwritten = false;
-            }
-            inBatches(overwritten, this::addOverwritten);
-            Map<String, Entry> stored = edits.find(roots);
-            for (String root : roots) {
-                if (edits.directory(stored, root) != 0) {
-                    edits.scan(edits.directory(stored, root), page -> page.forEach(item -> addIfNew(root, item)));
-                }
-            }
+            scan(roots, further);
             hasScanned = true;
         }
-        copyLabels();
-        inBatches(kept, remove);
+        if (!hasMatched) {
+            matchIdentified();
+            matchUnidentified();
+            resolvePaths();
+            hasMatched = true;
+        }
+        changes.commit(received == null ? (_, _) -> {} : received);
     }
 
-    private static void inBatches(ExternalSorter sorted, Consumer<List<String>> visitor) {
-        List<String> paths = new ArrayList<>();
-        for (ExternalSorter.Cursor cursor = sorted.cursor(); cursor.next();) {
-            paths.add(BytePaths.of(cursor.key()));
-            if (paths.size() == BATCH) {
-                visitor.accept(List.copyOf(paths));
-                paths.clear();
+    private void scan(Collection<String> roots, Map<String, Long> further) {
+        Map<String, Entry> stored = edits.find(roots);
+        for (String root : roots) {
+            if (edits.directory(stored, root) != 0) {
+                edits.scan(edits.directory(stored, root),
+                        page -> page.forEach(item -> addArrival(pathOf(root, item), item.entry().attributes())));
             }
         }
-        visitor.accept(paths);
+        further.entrySet().stream().filter(path -> sourceInodes.get(filterBit(path.getValue()))).map(Map.Entry::getKey)
+                .gather(Gatherers.windowFixed(BATCH)).forEach(paths -> {
+                    Map<String, Entry> found = edits.find(paths);
+                    found.keySet().retainAll(Set.copyOf(paths));
+                    found.forEach((path, entry) -> addArrival(path, entry.attributes()));
+                });
     }
 
-    private void addOverwritten(List<String> paths) {
-        Map<String, Entry> stored = edits.find(paths);
-        for (String path : paths) {
-            Entry entry = stored.get(path);
-            if (entry != null) {
-                add(path, entry.attributes(), true, startMillis, List.of());
+    /** A file with several names can have several departures and arrivals. */
+    private void matchIdentified() {
+        List<Candidate> arrivals = new ArrayList<>();
+        for (ExternalSorter.Cursor cursor = identified.cursor(); cursor.next();) {
+            Candidate next = decode(cursor);
+            if (!arrivals.isEmpty() && sharedNames(arrivals.getFirst().key, next.key) < 0) {
+                arrivals.clear();
+            }
+            if (next.isArrival) {
+                arrivals.add(next);
+            } else {
+                settle(next, arrivals.stream().filter(arrival -> hasMovedTo(next, arrival)).toList());
             }
         }
     }
 
-    private void addIfNew(String root, TreePage.Item item) {
-        long created = TimeUnit.NANOSECONDS.toMillis(item.entry().attributes().createdNs());
-        if (created >= earliestMillis) {
-            add(BytePaths.join(root, BytePaths.bytes(pathOf(item))), item.entry().attributes(), true, created,
-                    List.of());
+    /** A file that an editor keeps as its backup has not moved. */
+    private static boolean hasMovedTo(Candidate departure, Candidate arrival) {
+        return arrival.inode != departure.inode && arrival.millis >= departure.millis
+                && (departure.how == null || departure.type != FileType.FILE
+                        || !FileIdentity.originalOf(arrival.path).equals(departure.path));
+    }
+
+    private void settle(Candidate departure, List<Candidate> arrivals) {
+        arrivals.forEach(arrival -> changes.add(arrival.inode, Kind.RECEIVE, departure.labels));
+        Kind atOldPath = arrivals.isEmpty() ? Kind.YIELD : Kind.RELEASE;
+        switch (departure.how) {
+            case IN_PLACE -> changes.add(departure.inode, atOldPath, departure.labels);
+            case COPIED -> addAtPath(departure.path, atOldPath, departure);
+            case DELETED -> {
+                if (arrivals.isEmpty()) {
+                    addAtPath(departure.path, Kind.ADOPT, departure);
+                }
+            }
+            case null -> {
+                // The labels have followed a file to its backup if the editor was slow to create the new one.
+                String original = FileIdentity.originalOf(departure.path);
+                if (arrivals.isEmpty() && !original.isEmpty() && departure.type == FileType.FILE) {
+                    addAtPath(original, Kind.ADOPT, departure);
+                }
+            }
         }
     }
 
-    /** In the order of the keys, the entry with the longest common end is a neighbour. */
-    private void copyLabels() {
-        Copies copies = new Copies();
+    private void addAtPath(String path, Kind kind, Candidate departure) {
+        atPaths.add(new AtPath(path, kind, departure));
+        atPathBytes += departure.labels.stream().mapToLong(label -> label.value().length).sum();
+        if (atPaths.size() >= BATCH || atPathBytes >= BATCH_BYTES) {
+            resolvePaths();
+        }
+    }
+
+    private void resolvePaths() {
+        Map<String, Entry> stored = edits.find(atPaths.stream().map(AtPath::path).toList());
+        for (AtPath change : atPaths) {
+            Entry entry = stored.get(change.path);
+            Candidate departure = change.departure;
+            // The successor of a backup is written after the rename, which has set the backup's ctime.
+            if (entry != null && entry.attributes().type() == departure.type
+                    && (departure.how != null || entry.attributes().mtimeNs() >= departure.ctimeNs)) {
+                changes.add(entry.inode(), change.kind, departure.labels);
+            }
+        }
+        atPaths.clear();
+        atPathBytes = 0;
+    }
+
+    /**
+     * Pairs the entries that have the same attributes. If there are more than two, a pair must have a longer common end of their paths than either has
+     * with any other entry. In the order of the keys, the entry with the longest common end is a neighbour.
+     */
+    private void matchUnidentified() {
         Candidate first = null;
         Candidate second = null;
         int before = -1;
         int shared = -1;
-        for (ExternalSorter.Cursor cursor = candidates.cursor(); cursor.next();) {
-            // The sort is stable, so of the records of one path, that of the absent entry comes first.
+        for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
+            // The sort is stable, so of the records of one path, that of the departure comes first.
             if (second != null && Arrays.equals(second.key, cursor.key())) {
+                if (second.how != null && !second.isArrival && decode(cursor).isArrival) {
+                    addAtPath(second.path, Kind.ADOPT, second);
+                }
                 continue;
             }
-            Candidate next = decode(cursor.key(), cursor.value());
+            Candidate next = decode(cursor);
             int after = second == null ? -1 : sharedNames(second.key, next.key);
             if (first != null && second != null && shared > Math.max(before, after)) {
-                copies.add(first, second);
+                pair(first, second);
             }
             first = second;
             second = next;
@@ -245,58 +382,50 @@ final class MovedLabels implements AutoCloseable {
             shared = after;
         }
         if (first != null && second != null && shared > before) {
-            copies.add(first, second);
+            pair(first, second);
         }
-        copies.commit();
     }
 
-    /** Returns the number of last names that two paths share, or -1 if the entries have different attributes. */
+    private void pair(Candidate a, Candidate b) {
+        Candidate departure = a.isArrival ? b : a;
+        Candidate arrival = a.isArrival ? a : b;
+        if (a.isArrival != b.isArrival && !departure.labels.isEmpty() && arrival.millis >= departure.millis) {
+            changes.add(arrival.inode, Kind.RECEIVE, departure.labels);
+        }
+    }
+
+    /** Returns the number of last names that two keys share, or -1 if their identities differ. */
     private static int sharedNames(byte[] a, byte[] b) {
-        int common = Arrays.mismatch(a, b);
+        int common = Arrays.equals(a, b) ? a.length : Arrays.mismatch(a, b);
         int names = 0;
-        for (int i = IDENTITY_BYTES; i < common; i++) {
+        for (int i = FileIdentity.KEY_BYTES; i < common; i++) {
             names += a[i] == 0 ? 1 : 0;
         }
-        return common < IDENTITY_BYTES ? -1 : names;
+        return common < FileIdentity.KEY_BYTES ? -1 : names;
     }
 
-    private final class Copies {
-        private final List<Mutation> steps = new ArrayList<>();
-        private long bytes;
-
-        void add(Candidate a, Candidate b) {
-            Candidate absent = a.isNew ? b : a;
-            Candidate created = a.isNew ? a : b;
-            if (a.isNew == b.isNew || absent.labels.isEmpty() || created.millis < absent.millis) {
-                return;
-            }
-            for (Xattr label : absent.labels) {
-                steps.add(new Mutation.SetXattr(edits.mount(), created.inode, label.name(), label.value(),
-                        Mutation.XattrMode.ANY));
-                bytes += label.name().length() + label.value().length;
-            }
-            steps.add(new Mutation.SetAttr(edits.mount(), created.inode, null, null, null, null, null, null,
-                    created.ctimeNs));
-            if (steps.size() >= BATCH || bytes >= BATCH_BYTES) {
-                commit();
+    /** Passes the paths of the kept entries to {@code remove}, in batches. Call it after {@link #moveLabels}. It holds no lock meanwhile. */
+    void removeKept(Consumer<List<String>> remove) {
+        List<String> paths = new ArrayList<>();
+        for (ExternalSorter.Cursor cursor = kept.cursor(); cursor.next();) {
+            paths.add(BytePaths.of(cursor.key()));
+            if (paths.size() == BATCH) {
+                remove.accept(List.copyOf(paths));
+                paths.clear();
             }
         }
-
-        /** Another client may have deleted a new entry, which must not cost the others their labels. */
-        void commit() {
-            edits.commitWhatExists(steps);
-            steps.clear();
-            bytes = 0;
+        if (!paths.isEmpty()) {
+            remove.accept(paths);
         }
     }
 
     @Override
     public synchronized void close() {
-        candidates.close();
+        isEnding = true;
+        hasMatched = true;
+        identified.close();
+        unidentified.close();
         kept.close();
-        synchronized (overwritten) {
-            acceptsOverwritten = false;
-            overwritten.close();
-        }
+        changes.close();
     }
 }

@@ -142,11 +142,12 @@ final class PathReader {
         if (isDirectory && options.excluded().contains(FileId.of(status))) {
             return;
         }
-        if (isDirectory && !options.oneFileSystem() && mounts.isUnmounted(found.path, status, device)) {
+        boolean descends = isDirectory && (!options.oneFileSystem() || status.device() == device);
+        if (descends && mounts.isUnmounted(found.path, status, device)) {
             failures.unreadable(found.path, unmounted(found.path), false);
             return;
         }
-        add(state, found, isDirectory && (!options.oneFileSystem() || status.device() == device));
+        add(state, found, descends);
     }
 
     private static void add(State state, Found found, boolean descends) {

@@ -2,6 +2,7 @@ package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.load.follow.Hints.Move;
@@ -103,7 +104,16 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
                 || (replaced != null && replaced.inode() == moved.inode())) {
             return;
         }
-        if (mayRepeat && replaced != null && isApplied(move, moved, replaced)) {
+        FileStatus atOldPath = source.apply(move.from());
+        FileStatus status = source.apply(move.to());
+        if (isSuperseded(move, moved, replaced, atOldPath, status)
+                || (mayRepeat && replaced != null && isApplied(move, moved, replaced))) {
+            return;
+        }
+        if (replaced != null && FileIdentity.isSame(moved.attributes(), status)
+                && FileIdentity.isSame(replaced.attributes(), atOldPath)) {
+            addRename(moved, replaced.parent(), move, Mutation.RenameMode.EXCHANGE, status, steps);
+            steps.add(ctimeOf(replaced, atOldPath));
             return;
         }
         boolean isDirectory = moved.attributes().isDirectory();
@@ -111,16 +121,40 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
         if (replaced != null && !isDirectory && edits.labels(List.of(moved)).getFirst().isEmpty()) {
             return;
         }
+        if (replaced != null) {
+            edits.displace(move.to(), replaced);
+        }
         if (replaced != null && (isDirectory || replaced.attributes().isDirectory())) {
             edits.remove(Map.of(move.to(), replaced));
         }
         long parent = edits.makeDirectories(stored, BytePaths.parent(move.to()));
         if (parent != 0) {
-            FileStatus status = source.apply(move.to());
-            steps.add(new Mutation.Rename(edits.mount(), moved.parent(), moved.name(), edits.mount(), parent,
-                    BytePaths.name(move.to()), Mutation.RenameMode.REPLACE));
-            steps.add(new Mutation.SetAttr(edits.mount(), moved.inode(), null, null, null, null, null, null,
-                    status == null ? moved.attributes().ctimeNs() : status.ctimeNs()));
+            addRename(moved, parent, move, Mutation.RenameMode.REPLACE, status, steps);
         }
+    }
+
+    /**
+     * Returns whether the present state of the source shows that the rename must not be repeated. If the file has moved nevertheless, its labels follow
+     * its {@link FileIdentity}.
+     */
+    private static boolean isSuperseded(Move move, Entry moved, @Nullable Entry replaced,
+            @Nullable FileStatus atOldPath, @Nullable FileStatus atNewPath) {
+        boolean isSave = moved.attributes().type() == FileType.FILE
+                && FileIdentity.originalOf(move.to()).equals(move.from());
+        return isSave || (atOldPath != null && atNewPath == null) || FileIdentity.isSame(moved.attributes(), atOldPath)
+                || (replaced != null && FileIdentity.isSame(replaced.attributes(), atNewPath));
+    }
+
+    private void addRename(Entry moved, long parent, Move move, Mutation.RenameMode mode, @Nullable FileStatus status,
+            List<Mutation> steps) {
+        steps.add(new Mutation.Rename(edits.mount(), moved.parent(), moved.name(), edits.mount(), parent,
+                BytePaths.name(move.to()), mode));
+        steps.add(ctimeOf(moved, status));
+    }
+
+    /** Returns the step that gives a renamed entry the ctime of its file. */
+    private Mutation ctimeOf(Entry renamed, @Nullable FileStatus status) {
+        return new Mutation.SetAttr(edits.mount(), renamed.inode(), null, null, null, null, null, null,
+                status == null ? renamed.attributes().ctimeNs() : status.ctimeNs());
     }
 }

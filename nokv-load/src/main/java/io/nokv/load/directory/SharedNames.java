@@ -1,6 +1,7 @@
 package io.nokv.load.directory;
 
 import io.nokv.base.memory.BoundedCache;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.load.directory.ImportOptions.FileId;
@@ -92,6 +93,12 @@ final class SharedNames {
             steps.add(new Mutation.Unlink(edits.mount(), parent, ofOther.name()));
         }
         steps.add(new Mutation.Link(edits.mount(), own.inode(), parent, BytePaths.name(other)));
+        // The directory of the other name has not changed in the source, so no hint will restore its times.
+        Attributes directory = edits.attributes(List.of(parent)).getFirst();
+        if (directory != null) {
+            steps.add(new Mutation.SetAttr(edits.mount(), parent, null, null, null, null, null, directory.mtimeNs(),
+                    directory.ctimeNs()));
+        }
         edits.commit(steps);
         return true;
     }

@@ -13,6 +13,7 @@ import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
@@ -68,7 +69,7 @@ public final class TreeImport {
         LoadCounters counters = new LoadCounters();
         try {
             // With --xattrs the source owns all attributes, so there are no labels.
-            if (!copy(target, writing, counters, options.delete() && !options.dryRun() && !options.xattrs())) {
+            if (!copy(target, writing, counters, !options.dryRun() && !options.xattrs())) {
                 tally = new Tally();
                 tally.warn("the labels of renamed entries are not kept, because a quota has no room for both names");
                 copy(target, writing, counters, false);
@@ -79,6 +80,9 @@ public final class TreeImport {
                             "another client is changing the mount: " + e.getMessage() + "; repeat the import to resume",
                             e)
                     : e;
+        }
+        if (!counters.refreshWarning().isEmpty()) {
+            tally.warn(counters.refreshWarning());
         }
         return tally.report(counters, System.nanoTime() - start);
     }
@@ -102,8 +106,9 @@ public final class TreeImport {
                     }
                     throw e;
                 }
+                labels.moveLabels(List.of(""), Map.of(), null);
                 if (labels.keepsAny() && source.confirmDeletion()) {
-                    labels.finish(List.of(""), edits::removeKeepingTimes);
+                    labels.removeKept(edits::removeKeepingTimes);
                 }
             }
         }

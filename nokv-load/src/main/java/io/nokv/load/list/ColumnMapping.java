@@ -158,7 +158,9 @@ final class ColumnMapping {
             case TARGET -> hasColumn(PathField.TYPE) || hasColumn(PathField.PERMISSIONS) || hasColumn(PathField.MODE);
             case DIRECTORY -> BASE_NAMES.contains(chosen.getOrDefault(PathField.PATH, ""));
             case LOCATION -> hasColumn(PathField.CONTENT_KIND) || chosen.containsKey(field) || hasUris();
-            case EXTENTS, INLINE_DATA, LOCATION_VERSION_ID, LOCATION_ETAG -> hasColumn(PathField.CONTENT_KIND);
+            case EXTENTS, INLINE_DATA, LOCATION_VERSION_ID, LOCATION_ETAG, ALLOCATED_BYTES, OWNER_NAME, GROUP_NAME,
+                    SOURCE_INODE, SOURCE_BIRTH_NS ->
+                hasColumn(PathField.CONTENT_KIND);
             case LAST -> source.format() == InputFormat.JSONL;
             case IS_LATEST, IS_DELETE_MARKER -> hasObjectKeys();
             default -> true;
@@ -176,6 +178,12 @@ final class ColumnMapping {
             }
         }
         return true;
+    }
+
+    /** Returns whether the file lists a file system, so that a column such as "owner" has its POSIX meaning. */
+    boolean listsFileSystem() {
+        return source.format() == InputFormat.FIND || source.format().isListing() || hasColumn(PathField.PERMISSIONS)
+                || hasColumn(PathField.MODE);
     }
 
     /** Returns whether a column names the bucket of the object keys. */

@@ -1,5 +1,7 @@
 package io.nokv.load.list;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.FileType;
@@ -41,6 +43,7 @@ final class EntryCodec {
         }
         out.bytes(Objects.requireNonNullElse(entry.target, new byte[0]));
         out.bytes(Objects.requireNonNullElse(entry.linkTo, new byte[0]));
+        out.bytes(entry.ownerName.getBytes(UTF_8)).bytes(entry.groupName.getBytes(UTF_8));
         out.varint(entry.xattrs.size());
         entry.xattrs.forEach(xattr -> out.bytes(xattr.name().bytes()).bytes(xattr.value()));
         ContentValues.encode(entry.content, out);
@@ -64,6 +67,8 @@ final class EntryCodec {
         }
         entry.target = nullIfEmpty(in.bytes());
         entry.linkTo = nullIfEmpty(in.bytes());
+        entry.ownerName = new String(in.bytes(), UTF_8);
+        entry.groupName = new String(in.bytes(), UTF_8);
         for (long count = in.varint(); count > 0; count--) {
             entry.xattrs = entry.xattrs.isEmpty() ? new ArrayList<>((int) count) : entry.xattrs;
             entry.xattrs.add(new Xattr(XattrName.of(in.bytes()), in.bytes()));

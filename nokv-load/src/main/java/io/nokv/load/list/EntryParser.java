@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.AdaptedRows;
@@ -39,6 +40,8 @@ final class EntryParser {
     private final boolean escaped;
     private final boolean decimalCommas;
     private final boolean hdfs;
+    private final boolean isOfFind;
+    private final boolean listsFileSystem;
     private final Set<PathField> seen = EnumSet.noneOf(PathField.class);
 
     /** The column whose value is being parsed, or null. */
@@ -67,6 +70,8 @@ final class EntryParser {
                 && Objects.requireNonNullElse(options.escaped(), source.hasEscapes() || mapping.isSqlTable);
         this.decimalCommas = source.mayHaveDecimalCommas();
         this.hdfs = source.format() == InputFormat.HDFS;
+        this.isOfFind = source.format() == InputFormat.FIND;
+        this.listsFileSystem = mapping.listsFileSystem();
         this.bucketColumn = IntStream.range(0, source.columns().size()).filter(mapping::isBucket).findFirst()
                 .orElse(-1);
         this.paths = new PathValues(source, mapping.hasObjectKeys(), options);
@@ -110,6 +115,7 @@ final class EntryParser {
                     read(column.field(), value, entry);
                 } else if (value != null && column.attribute() != null && !(hdfs && isUnset(value))) {
                     addXattr(entry, column.attribute(), bytes(value));
+                    OfferedFacts.offer(entry, entry.xattrs.getLast(), listsFileSystem, isOfFind);
                 }
             } catch (NamespaceException e) {
                 throw new InvalidValue(String.valueOf(e.getMessage()));
@@ -169,7 +175,11 @@ final class EntryParser {
             case SIZE, ROUNDED_SIZE, LINK_COUNT, LIMIT_BYTES, LIMIT_INODES ->
                 entry.set(field.number(), integer(value, 0, Long.MAX_VALUE));
             case UID, GID -> entry.set(field.number(), integer(value, 0, MAX_ID));
-            case RDEV, INODE -> entry.set(field.number(), integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
+            case ALLOCATED_BYTES -> entry.set(field.number(), integer(value, 0, SourceFacts.MAX_ALLOCATED_BYTES));
+            case OWNER_NAME -> entry.ownerName = ownerName(value);
+            case GROUP_NAME -> entry.groupName = ownerName(value);
+            case SOURCE_BIRTH_NS -> entry.set(EntryField.SOURCE_BIRTH, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
+            case RDEV, INODE, SOURCE_INODE -> entry.set(field.number(), integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case ATIME, MTIME, CTIME -> entry.set(field.number(), entry.get(field.number(), times.nanos(value)));
             case ATIME_NS -> entry.set(EntryField.ATIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case MTIME_NS -> entry.set(EntryField.MTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
@@ -189,6 +199,15 @@ final class EntryParser {
 
     private long integer(Object value, long min, long max) {
         return NumberValues.integer(value, min, max, decimalCommas);
+    }
+
+    private static String ownerName(Object value) {
+        String name = Cells.text(value);
+        if (!SourceFacts.isValidName(name)) {
+            throw InvalidValue.expected("a name of at most " + SourceFacts.MAX_NAME_BYTES + " bytes without NUL",
+                    value);
+        }
+        return name;
     }
 
     private static String mountName(Object value) {

@@ -44,6 +44,11 @@ public enum PathField {
     LINK_COUNT("linkcount", "nlink"),
     LIMIT_BYTES("limitbytes"),
     LIMIT_INODES("limitinodes"),
+    ALLOCATED_BYTES("allocatedbytes"),
+    OWNER_NAME("ownername"),
+    GROUP_NAME("groupname"),
+    SOURCE_INODE("sourceinode"),
+    SOURCE_BIRTH_NS("sourcebirthns"),
     LAST("last"),
     IS_LATEST("islatest"),
     IS_DELETE_MARKER("isdeletemarker");

@@ -8,9 +8,12 @@ import io.nokv.fsmeta.api.FileType;
  * @param mode permission bits, 0 to 07777
  * @param device number of the device the file lies on, as {@code st_dev}
  * @param rdev device number of a device file, as {@code st_rdev}, else 0
+ * @param allocatedBytes {@code st_blocks} in bytes, or -1 if the file system does not report it
+ * @param birthNs 0 if the file system has no birth times
+ * @param isMountRoot whether something is mounted here; always false before Linux 5.8
  */
 public record FileStatus(FileType type, int mode, int uid, int gid, long linkCount, long size, long device, long inode,
-        long rdev, long atimeNs, long mtimeNs, long ctimeNs) {
+        long rdev, long atimeNs, long mtimeNs, long ctimeNs, long allocatedBytes, long birthNs, boolean isMountRoot) {
     private static final int TYPE_MASK = 0170000;
 
     /** Null for a type of file that POSIX does not have. */

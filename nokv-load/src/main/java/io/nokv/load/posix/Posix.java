@@ -33,6 +33,10 @@ public final class Posix implements AutoCloseable {
     private static final int O_CLOEXEC = 02000000;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int STATX_BASIC_STATS = 0x7FF;
+    private static final int STATX_BLOCKS = 0x400;
+    private static final int STATX_BTIME = 0x800;
+    private static final long STATX_ATTR_MOUNT_ROOT = 0x2000;
+    private static final int BLOCK_BYTES = 512;
     private static final int AT_FDCWD = -100;
     private static final int DIRENT_TYPE_OFFSET = 18;
     private static final int DIRENT_NAME_OFFSET = 19;
@@ -299,7 +303,8 @@ public final class Posix implements AutoCloseable {
         beforeStatus.accept(file);
         put(file);
         try {
-            int result = (int) LibC.STATX.invokeExact(callState, directory, path, flags, STATX_BASIC_STATS, status);
+            int result = (int) LibC.STATX.invokeExact(callState, directory, path, flags,
+                    STATX_BASIC_STATS | STATX_BTIME, status);
             if (result != 0) {
                 throw failure("statx", joined(within, file), LibC.errno(callState));
             }
@@ -315,7 +320,10 @@ public final class Posix implements AutoCloseable {
         return new FileStatus(type, mode & 07777, number(20), number(24), Integer.toUnsignedLong(number(16)),
                 status.get(ValueLayout.JAVA_LONG, 40), FileStatus.deviceNumber(number(136), number(140)),
                 status.get(ValueLayout.JAVA_LONG, 32),
-                device ? FileStatus.deviceNumber(number(128), number(132)) : 0, time(64), time(112), time(96));
+                device ? FileStatus.deviceNumber(number(128), number(132)) : 0, time(64), time(112), time(96),
+                (number(0) & STATX_BLOCKS) == 0 ? -1 : status.get(ValueLayout.JAVA_LONG, 48) * BLOCK_BYTES,
+                (number(0) & STATX_BTIME) == 0 ? 0 : time(80),
+                (status.get(ValueLayout.JAVA_LONG, 8) & STATX_ATTR_MOUNT_ROOT) != 0);
     }
 
     private void closeDescriptor(int descriptor) {

@@ -112,6 +112,7 @@ final class DirectoryWrites {
             if (stored.attributes().isDirectory()) {
                 child.inode = stored.inode();
                 child.stored = stored.attributes();
+
             } else if (context.options().delete() || context.source().replacesFilesByDirectories()) {
                 replaced.put(child, stored);
             } else {
@@ -123,6 +124,7 @@ final class DirectoryWrites {
     private void create(Directory directory, @Nullable Entry replaced, EntryPlanner planner) {
         if (replaced != null) {
             Directory parent = requireNonNull(directory.parent);
+            context.displace(directory.path, replaced, null, Displacement.DELETED);
             context.shared().unlinked(replaced.attributes());
             planner.unlink(parent, replaced.name(), directory.entry);
             if (!context.source().replacesFilesByDirectories()) {
@@ -137,33 +139,46 @@ final class DirectoryWrites {
 
     /** Sets the attributes of directories whose entries are all written. */
     void complete(List<Directory> directories) {
+        Refreshes refreshes = new Refreshes(context);
         EntryPlanner planner = context.newPlanner();
         Map<Long, List<Xattr>> xattrs = context.readXattrs(directories.stream()
                 .filter(directory -> directory.stored != null && directory.entry != null
-                        && context.comparesXattrs(directory.entry))
+                        && (context.comparesXattrs(directory.entry)
+                                || directory.entry.isOtherFileThan(directory.stored)))
                 .map(directory -> directory.inode).toList());
         for (Directory directory : directories) {
             if (directory.entry != null && directory.blockedBy == null) {
-                complete(directory, directory.entry, xattrs.getOrDefault(directory.inode, List.of()), planner);
+                complete(directory, directory.entry, xattrs.getOrDefault(directory.inode, List.of()), planner,
+                        refreshes);
                 planner.batch.endEntry();
             }
         }
         planner.batch.commit();
+        refreshes.commit();
     }
 
-    private void complete(Directory directory, PathEntry entry, List<Xattr> xattrs, EntryPlanner planner) {
+    private void complete(Directory directory, PathEntry entry, List<Xattr> xattrs, EntryPlanner planner,
+            Refreshes refreshes) {
         Attributes stored = directory.stored;
         boolean isTop = directory.parent == null;
         boolean differs = stored != null && (planner.writeXattrs(directory.inode, entry, xattrs)
-                || EntryPlanner.differs(entry, stored) || context.hasOtherCtime(entry, stored));
+                || EntryPlanner.differs(entry, stored) || entry.isOtherFileThan(stored)
+                || context.hasOtherCtime(entry, stored));
         if (stored == null) {
             planner.completeNew(directory, entry);
         } else if (differs || (isTop && !context.options().sync())) {
-            context.noteIfOverwritten(entry, stored);
+
             // Without --sync, an unchanged mtime does not show that the other times are set.
-            planner.setAttributes(directory.inode, entry);
-        } else if (directory.changed) {
-            planner.restoreTimes(directory.inode, entry);
+            planner.setAttributes(stored, entry);
+            if (directory.parent != null && entry.isOtherFileThan(stored)) {
+                context.displace(entry.path, new Entry(directory.parent.inode, TreePaths.lastName(entry.path), stored),
+                        xattrs, Displacement.IN_PLACE);
+            }
+        } else {
+            if (directory.changed) {
+                planner.restoreTimes(directory.inode, entry);
+            }
+            refreshes.add(stored, entry);
         }
         if (limit(directory, EntryField.LIMIT_BYTES) != storedLimit(directory, EntryField.LIMIT_BYTES)
                 || limit(directory, EntryField.LIMIT_INODES) != storedLimit(directory, EntryField.LIMIT_INODES)) {

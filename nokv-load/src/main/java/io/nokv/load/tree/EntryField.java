@@ -16,5 +16,9 @@ public enum EntryField {
     INODE,
     LINK_COUNT,
     LIMIT_BYTES,
-    LIMIT_INODES
+    LIMIT_INODES,
+    ALLOCATED_BYTES,
+    /** The inode number in the file system, which is stored. With {@link #SOURCE_BIRTH}, it identifies the file after a move. */
+    SOURCE_INODE,
+    SOURCE_BIRTH
 }

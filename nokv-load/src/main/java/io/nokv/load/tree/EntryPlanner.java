@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -118,11 +119,14 @@ final class EntryPlanner {
     }
 
     /** Sets the fields that the entry gives. */
-    void setAttributes(long inode, PathEntry entry) {
+    void setAttributes(Attributes stored, PathEntry entry) {
+        long inode = stored.inode();
+        SourceFacts facts = entry.factsOver(stored);
         Mutation.SetAttr step = new Mutation.SetAttr(mount, inode, narrow(entry, EntryField.MODE),
                 narrow(entry, EntryField.UID), narrow(entry, EntryField.GID),
                 entry.target == null ? given(entry, EntryField.SIZE) : null, given(entry, EntryField.ATIME),
-                given(entry, EntryField.MTIME), given(entry, EntryField.CTIME));
+                given(entry, EntryField.MTIME), given(entry, EntryField.CTIME))
+                .withFacts(facts.isEmpty() ? null : facts);
         if (!step.equals(new Mutation.SetAttr(mount, inode, null, null, null, null, null, null, null))) {
             batch.add(step, entry);
         }

@@ -28,6 +28,7 @@ final class FileWrites implements Runnable {
     private final List<Segment> segments;
     private final EntryPlanner planner;
     private final Removal removal;
+    private final Refreshes refreshes;
     private final FileContents contents;
     private final List<Match> matches = new ArrayList<>();
 
@@ -36,6 +37,7 @@ final class FileWrites implements Runnable {
         this.segments = segments;
         this.planner = context.newPlanner();
         this.removal = new Removal(context);
+        this.refreshes = new Refreshes(context);
         this.contents = new FileContents(context.namespace(), context.mount(), 0);
     }
 
@@ -49,13 +51,16 @@ final class FileWrites implements Runnable {
         }
         removal.flush();
         Map<Long, List<Xattr>> xattrs = context.readXattrs(matches.stream()
-                .filter(match -> context.comparesXattrs(match.entry)).map(match -> match.stored.inode()).toList());
+                .filter(match -> context.comparesXattrs(match.entry)
+                        || match.entry.isOtherFileThan(match.stored.attributes()))
+                .map(match -> match.stored.inode()).toList());
         contents.expect(matches.stream().filter(this::needsContent).map(Match::stored).toList());
         for (Match match : matches) {
             update(match, xattrs.getOrDefault(match.stored.inode(), List.of()));
             planner.batch.endEntry();
         }
         planner.batch.commit();
+        refreshes.commit();
     }
 
     /** Returns the stored entry of each name of the segment, and deletes the entries between these names if the directory is pruned. */
@@ -132,6 +137,7 @@ final class FileWrites implements Runnable {
                 listAndPrune(emptied.seal(true));
             }
         } else if (context.options().delete()) {
+            context.displace(entry.path, stored, null, Displacement.DELETED);
             removal.remove(directory, stored);
             planner.create(directory, name, entry);
             context.counters().created.increment();
@@ -169,23 +175,34 @@ final class FileWrites implements Runnable {
         boolean writesContent = entry.content != null && stored.type() == FileType.FILE
                 && (size != stored.size() || (content != null && entry.differsFrom(content)));
         boolean differs = writesContent || EntryPlanner.differs(entry, stored);
-        if (needsNewInode(entry, stored, differs) || !claim(entry, stored)) {
-            if (context.source().keepsLabels() && entry.type == stored.type()) {
+        boolean isOtherFile = entry.isOtherFileThan(stored);
+        // The other names of the stored inode still stand for its former file.
+        if (needsNewInode(entry, stored, differs) || (isOtherFile && stored.linkCount() > 1 && !stored.isDirectory())
+                || !claim(entry, stored)) {
+            boolean copiesLabels = context.source().keepsLabels() && entry.type == stored.type();
+            if (isOtherFile) {
+                context.displace(entry.path, match.stored, xattrs,
+                        copiesLabels ? Displacement.COPIED : Displacement.DELETED);
+            }
+            if (copiesLabels) {
                 addLabels(entry, stored.inode());
             }
             context.shared().unlinked(stored);
             planner.unlink(match.directory, match.stored.name(), entry);
             planner.create(match.directory, match.stored.name(), entry);
-        } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs
+        } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs || isOtherFile
                 || context.hasOtherCtime(entry, stored)) {
             if (writesContent) {
                 planner.writeContent(stored.inode(), entry, stored.size());
             } else if (stored.type() == FileType.FILE && FileContents.isOutdated(content, stored.size(), size)) {
                 planner.clearContent(stored.inode(), size, entry);
             }
-            context.noteIfOverwritten(entry, stored);
-            planner.setAttributes(stored.inode(), entry);
+            if (isOtherFile) {
+                context.displace(entry.path, match.stored, xattrs, Displacement.IN_PLACE);
+            }
+            planner.setAttributes(stored, entry);
         } else {
+            refreshes.add(stored, entry);
             context.counters().unchanged.increment();
             return;
         }

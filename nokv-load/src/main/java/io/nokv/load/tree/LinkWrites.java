@@ -54,6 +54,10 @@ final class LinkWrites {
             return;
         }
         boolean replacesFile = stored != null && !stored.attributes().isDirectory();
+        if (stored != null && (replacesFile || context.options().delete())) {
+            // The name gets another inode, even if its file is the same.
+            context.displace(entry.path, stored, null, Displacement.DELETED);
+        }
         if (stored != null && replacesFile) {
             context.shared().unlinked(stored.attributes());
             planner.unlink(directory, name, entry);

@@ -21,6 +21,10 @@ public final class LoadCounters {
     /** Listed entries that exist in the target. A parent that the source only implies does not count. */
     public final LongAdder matched = new LongAdder();
     public final LongAdder invalidAcls = new LongAdder();
+    /** Unchanged entries whose newer access time or facts the database did not accept. */
+    public final LongAdder unrefreshed = new LongAdder();
+    /** Whether the database has rejected a refresh as unknown. No further one is sent until this is reset. */
+    public volatile boolean refreshesUnsupported;
     public final LongAdder transactions = new LongAdder();
 
     private final List<String> deletions = new ArrayList<>();
@@ -28,6 +32,17 @@ public final class LoadCounters {
     /** Returns the number of entries that were created, updated or deleted. */
     public long changes() {
         return created.sum() + updated.sum() + deleted.sum();
+    }
+
+    /** Returns a warning about the {@link #unrefreshed} entries, or an empty string if there are none. */
+    public String refreshWarning() {
+        return unrefreshed.sum() == 0
+                ? ""
+                : "the access times, allocated bytes and owner names of " + unrefreshed.sum()
+                        + " unchanged entries were not stored, because "
+                        + (refreshesUnsupported
+                                ? "that requires release 0.5.0 or later on every node"
+                                : "the user does not own them");
     }
 
     synchronized void addDeletion(String path) {

@@ -9,12 +9,14 @@ import static io.nokv.load.tree.EntryField.RDEV;
 import static io.nokv.load.tree.EntryField.SIZE;
 import static io.nokv.load.tree.EntryField.UID;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +35,9 @@ public final class PathEntry {
     /** Null if the source gives no type. Such an entry is a file unless it has entries below it. */
     public @Nullable FileType type;
     public byte @Nullable [] target;
+    /** The names of the owner and of the group; empty if the source gives none. */
+    public String ownerName = "";
+    public String groupName = "";
     public List<Xattr> xattrs = List.of();
     /** Whether {@link #xattrs} is complete, so that the writer removes all other extended attributes. */
     public boolean hasAllXattrs;
@@ -102,7 +107,31 @@ public final class PathEntry {
                 ? new NewInode.Times(get(ATIME, nowNs), get(MTIME, nowNs), get(CTIME, nowNs))
                 : null;
         return new NewInode(actual, (int) get(MODE, mode), (int) get(UID, 0), (int) get(GID, 0),
-                target == null ? initialSize() : target.length, get(RDEV, 0), times, target);
+                target == null ? initialSize() : target.length, get(RDEV, 0), times, target, false,
+                factsOver(SourceFacts.NONE));
+    }
+
+    /** Returns the facts that the entry gives, completed with the stored ones that remain true. */
+    SourceFacts factsOver(Attributes stored) {
+        long uid = Integer.toUnsignedLong(stored.uid());
+        long gid = Integer.toUnsignedLong(stored.gid());
+        return factsOver(stored.facts().after(get(SIZE, stored.size()) != stored.size(), get(UID, uid) != uid,
+                get(GID, gid) != gid));
+    }
+
+    private SourceFacts factsOver(SourceFacts old) {
+        return new SourceFacts(get(EntryField.ALLOCATED_BYTES, old.allocatedBytes()),
+                ownerName.isEmpty() ? old.ownerName() : ownerName, groupName.isEmpty() ? old.groupName() : groupName,
+                get(EntryField.SOURCE_INODE, old.inode()),
+                get(EntryField.SOURCE_BIRTH, has(EntryField.SOURCE_INODE) ? 0 : old.birthNs()));
+    }
+
+    /** Returns whether the entry is known to be another file of the source than the stored one. */
+    boolean isOtherFileThan(Attributes stored) {
+        SourceFacts known = stored.facts();
+        long birthNs = get(EntryField.SOURCE_BIRTH, 0);
+        return known.inode() != 0 && (get(EntryField.SOURCE_INODE, known.inode()) != known.inode()
+                || (birthNs != 0 && known.birthNs() != 0 && birthNs != known.birthNs()));
     }
 
     /** Returns whether the entry gives references or a checksum that a stored file does not have. */
@@ -160,13 +189,14 @@ public final class PathEntry {
     public boolean hasSameFields(PathEntry other) {
         return type == other.type && given == other.given && Arrays.equals(numbers, other.numbers)
                 && Arrays.equals(target, other.target) && Arrays.equals(linkTo, other.linkTo)
-                && Objects.equals(content, other.content)
+                && Objects.equals(content, other.content) && ownerName.equals(other.ownerName)
+                && groupName.equals(other.groupName)
                 && Set.copyOf(xattrs).equals(Set.copyOf(other.xattrs));
     }
 
     /**
-     * Takes the fields that only {@code other} gives, and returns whether the fields that both give agree. The access and change times may
-     * differ, because they move while a program lists a live file system.
+     * Takes the fields that only {@code other} gives, and returns whether the fields that both give agree. The access and change times and the
+     * allocated bytes may differ, because they move while a program lists a live file system.
      */
     public boolean absorb(PathEntry other) {
         boolean agrees = (type == null || other.type == null || type == other.type)
@@ -176,11 +206,13 @@ public final class PathEntry {
         // The names of a hard-linked file may imply different locations; any of them will do.
         content = content == null ? other.content : content;
         target = target == null ? other.target : target;
+        ownerName = ownerName.isEmpty() ? other.ownerName : ownerName;
+        groupName = groupName.isEmpty() ? other.groupName : groupName;
         xattrs = xattrs.isEmpty() ? other.xattrs : xattrs;
         for (EntryField field : NUMBERS) {
             if (other.has(field) && !has(field)) {
                 set(field, other.get(field, 0));
-            } else if (other.has(field) && field != ATIME && field != CTIME) {
+            } else if (other.has(field) && field != ATIME && field != CTIME && field != EntryField.ALLOCATED_BYTES) {
                 agrees &= get(field, 0) == other.get(field, 0);
             }
         }

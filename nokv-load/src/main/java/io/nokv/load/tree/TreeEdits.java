@@ -97,6 +97,23 @@ public final class TreeEdits {
         return labels;
     }
 
+    /** Returns the attributes of each inode, or null for one that does not exist. */
+    public List<@Nullable Attributes> attributes(List<Long> inodes) {
+        return inodes.isEmpty() ? List.of() : context.namespace().batchGetAttr(mount(), inodes, 0);
+    }
+
+    /** Returns the labels by inode. */
+    public Map<Long, List<Xattr>> labelsOf(List<Long> inodes) {
+        Map<Long, List<Xattr>> labels = context.readXattrs(inodes);
+        labels.replaceAll((_, xattrs) -> ImportedXattrs.labels(xattrs));
+        return labels;
+    }
+
+    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that is about to be deleted to make room for another. */
+    public void displace(String path, Entry stored) {
+        context.displace(BytePaths.bytes(path), stored, null, Displacement.DELETED);
+    }
+
     /** Deletes stored entries with everything below them. None may lie below another. */
     public void remove(Map<String, Entry> entries) {
         new Removal(context).removeAll(entries);
@@ -132,14 +149,14 @@ public final class TreeEdits {
         return directory(found, path);
     }
 
-    /** Commits steps on inodes, and leaves out those whose inode another client has deleted. */
+    /** Commits steps on inodes, and leaves out those whose inode or attribute another client has deleted. */
     public void commitWhatExists(List<Mutation> steps) {
         try {
             if (!steps.isEmpty()) {
                 commit(steps);
             }
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_FOUND) {
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.XATTR_NOT_FOUND) {
                 throw e;
             }
             if (steps.size() > 1) {

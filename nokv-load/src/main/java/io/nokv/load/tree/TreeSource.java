@@ -3,7 +3,9 @@ package io.nokv.load.tree;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -42,8 +44,11 @@ public interface TreeSource {
         return absent;
     }
 
-    /** Receives an entry that overwrites the size, mtime, mode or owner of a stored one. Another file may have been moved to its path. */
-    default void overwrites(PathEntry entry) {}
+    /**
+     * Receives a stored entry that has labels, or may have some below it, before another file takes its path. Its own file may have been moved
+     * elsewhere. It is called only if the source {@link #keepsLabels}.
+     */
+    default void displaces(String path, Entry stored, List<Xattr> labels, Displacement how) {}
 
     /** Returns whether the source now passes only a few entries of each directory, so that listing the stored directories would not pay. Such a source prunes no directory. */
     default boolean isSparse() {

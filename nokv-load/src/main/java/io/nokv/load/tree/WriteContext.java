@@ -83,10 +83,19 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
                 && source.isOtherCtime(entry.get(EntryField.CTIME, stored.ctimeNs()), stored.ctimeNs());
     }
 
-    /** Calls {@link TreeSource#overwrites} if it applies to the update of a stored entry. */
-    void noteIfOverwritten(PathEntry entry, Attributes stored) {
-        if (entry.path.length > 0 && EntryPlanner.differs(entry, stored)) {
-            source.overwrites(entry);
+    /**
+     * Calls {@link TreeSource#displaces} if it applies.
+     *
+     * @param xattrs the stored attributes, or null to read them
+     */
+    void displace(byte[] path, Entry stored, @Nullable List<Xattr> xattrs, Displacement how) {
+        if (source.keepsLabels()) {
+            List<Xattr> labels = ImportedXattrs.labels(xattrs != null
+                    ? xattrs
+                    : readXattrs(List.of(stored.inode())).getOrDefault(stored.inode(), List.of()));
+            if (!labels.isEmpty() || (how == Displacement.DELETED && stored.attributes().isDirectory())) {
+                source.displaces(BytePaths.of(path), stored, labels, how);
+            }
         }
     }
 

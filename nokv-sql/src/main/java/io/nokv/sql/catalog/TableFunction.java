@@ -102,7 +102,9 @@ public enum TableFunction {
                     bigint("directories", "Number of directories in the tree, including this one",
                             (_, s) -> ((DuRow) s).directories()),
                     bigint("bytes", "Total size of the tree, including the directory itself",
-                            (_, s) -> ((DuRow) s).bytes()))),
+                            (_, s) -> ((DuRow) s).bytes()),
+                    bigint("allocated_bytes", "Space that the tree occupies in its source; NULL if unknown",
+                            (_, s) -> ((DuRow) s).allocatedBytes()).asNullable().asSystem())),
     /** Source rows: {@link DiffRow}. */
     SNAPSHOT_DIFF("SNAPSHOT_DIFF(path, from_version [, to_version])",
             "Lists the differences in a directory tree between two versions. to_version defaults"
@@ -440,7 +442,8 @@ public enum TableFunction {
     public record RegionRow(Topology.Region region, String mount) {}
 
     /** A row of DU. */
-    public record DuRow(String path, int depth, long inode, long files, long directories, long bytes) {}
+    public record DuRow(String path, int depth, long inode, long files, long directories, long bytes,
+            Long allocatedBytes) {}
 
     private static Object ofIdentity(Object userRow, Function<Identity, Object> part) {
         Identity who = ((UserRow) userRow).user().identity();

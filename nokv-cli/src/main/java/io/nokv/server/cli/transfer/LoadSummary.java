@@ -23,6 +23,9 @@ final class LoadSummary {
 
     /** @param path the target directory */
     void print(String path, long rejected, boolean json) {
+        if (!counters.refreshWarning().isEmpty()) {
+            StatusLine.print(terminal, counters.refreshWarning());
+        }
         if (counters.invalidAcls.sum() > 0) {
             StatusLine.print(terminal, "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
         }

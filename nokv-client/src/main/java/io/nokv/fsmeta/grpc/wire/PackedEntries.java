@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.SourceFacts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,6 +22,10 @@ public final class PackedEntries {
     private Attributes previous = ZERO;
     /** The length without a rejected entry. */
     private int length;
+    /** The content of {@code packed_facts}. */
+    private final ByteWriter facts = new ByteWriter(0);
+    /** The length of the facts up to the last accepted entry that has any. */
+    private int factsLength;
 
     /** Appends an entry. Returns false if it is not the first and would exceed {@code maxBytes}; the page then ends before it. */
     public boolean add(Entry entry, int maxBytes) {
@@ -37,11 +42,14 @@ public final class PackedEntries {
         } else {
             out.varint(target.length + 1L).raw(target);
         }
-        if (length > 0 && out.size() > maxBytes) {
+        a.facts().write(facts, a.mtimeNs());
+        int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
+        if (length > 0 && out.size() + neededFacts > maxBytes) {
             return false;
         }
         previous = a;
         length = out.size();
+        factsLength = neededFacts;
         return true;
     }
 
@@ -50,19 +58,30 @@ public final class PackedEntries {
         return WireValues.wrap(out.finish()).substring(0, length);
     }
 
+    /** Returns the facts of the accepted entries. */
+    public ByteString finishFacts() {
+        return WireValues.wrap(facts.finish()).substring(0, factsLength);
+    }
+
     /**
      * Decodes the entries of a page of {@code directory}.
      *
      * @throws NamespaceException if the bytes are malformed
      */
     public static List<Entry> decode(long directory, ByteString packed) {
+        return decode(directory, packed, ByteString.EMPTY);
+    }
+
+    /** Decodes the entries of a page together with its {@code packed_facts}. */
+    public static List<Entry> decode(long directory, ByteString packed, ByteString packedFacts) {
         List<Entry> entries = new ArrayList<>();
+        ByteReader facts = new ByteReader(packedFacts.toByteArray());
         ByteReader in = new ByteReader(packed.toByteArray());
         Attributes last = ZERO;
         try {
             while (in.remaining() > 0) {
                 FileName name = FileName.of(in.bytes());
-                last = readAttributes(in, last);
+                last = readAttributes(in, facts, last);
                 entries.add(new Entry(directory, name, last));
             }
         } catch (NokvException e) {
@@ -71,7 +90,7 @@ public final class PackedEntries {
         return entries;
     }
 
-    private static Attributes readAttributes(ByteReader in, Attributes previous) {
+    private static Attributes readAttributes(ByteReader in, ByteReader facts, Attributes previous) {
         long inode = previous.inode() + in.signedVarint();
         FileType type = WireValues.fileType(in.varint(Integer.MAX_VALUE));
         int mode = (int) in.varint();
@@ -87,6 +106,7 @@ public final class PackedEntries {
         long version = previous.version() + in.signedVarint();
         int targetBytes = in.varint(Integer.MAX_VALUE) - 1;
         return new Attributes(inode, type, mode, uid, gid, linkCount, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs,
-                version, targetBytes < 0 ? null : in.raw(targetBytes));
+                version, targetBytes < 0 ? null : in.raw(targetBytes),
+                facts.remaining() == 0 ? SourceFacts.NONE : SourceFacts.read(facts, mtimeNs));
     }
 }

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.proto.fsmeta.v1.CloseRequest;
 import io.nokv.proto.fsmeta.v1.CreateRequest;
@@ -86,7 +87,13 @@ public final class WireRequests {
         if (m.ctimeNs() != null) {
             out.setCtimeNs(m.ctimeNs());
         }
-        out.setSizeAtLeast(m.has(SetAttrOption.SIZE_AT_LEAST)).setAtimeNow(m.has(SetAttrOption.ATIME_NOW))
+        if (m.facts() != null) {
+            out.setFacts(WireValues.facts(m.facts()));
+        }
+        // An earlier release ignores the field refresh, but rejects size_at_least without a size.
+        out.setRefresh(m.has(SetAttrOption.REFRESH))
+                .setSizeAtLeast(m.has(SetAttrOption.SIZE_AT_LEAST) || m.has(SetAttrOption.REFRESH))
+                .setAtimeNow(m.has(SetAttrOption.ATIME_NOW))
                 .setMtimeNow(m.has(SetAttrOption.MTIME_NOW));
         if (id != null) {
             out.setRequestId(id(id));
@@ -246,6 +253,9 @@ public final class WireRequests {
         if (n.target() != null) {
             out.setTarget(WireValues.wrap(n.target()));
         }
+        if (!n.facts().isEmpty()) {
+            out.setFacts(WireValues.facts(n.facts()));
+        }
         return out.build();
     }
 
@@ -267,7 +277,9 @@ public final class WireRequests {
 
     public static Mutation.SetAttr setAttr(SetAttrRequest q) {
         Set<SetAttrOption> options = EnumSet.noneOf(SetAttrOption.class);
-        if (q.getSizeAtLeast()) {
+        if (q.getRefresh()) {
+            options.add(SetAttrOption.REFRESH);
+        } else if (q.getSizeAtLeast()) {
             options.add(SetAttrOption.SIZE_AT_LEAST);
         }
         if (q.getAtimeNow()) {
@@ -279,7 +291,8 @@ public final class WireRequests {
         return new Mutation.SetAttr(mount(q.getMount()), q.getInode(), q.hasMode() ? q.getMode() : null,
                 q.hasUid() ? q.getUid() : null, q.hasGid() ? q.getGid() : null, q.hasSize() ? q.getSize() : null,
                 q.hasAtimeNs() ? q.getAtimeNs() : null, q.hasMtimeNs() ? q.getMtimeNs() : null,
-                q.hasCtimeNs() ? q.getCtimeNs() : null, options);
+                q.hasCtimeNs() ? q.getCtimeNs() : null, options,
+                q.hasFacts() ? WireValues.facts(q.getFacts()) : null);
     }
 
     public static Mutation.SetXattr setXattr(SetXattrRequest q) {
@@ -422,7 +435,7 @@ public final class WireRequests {
         }
         return new NewInode(type, n.getMode(), n.getUid(), n.getGid(), n.getSize(), n.getRdev(),
                 n.hasTimes() ? times(n.getTimes()) : null, n.hasTarget() ? n.getTarget().toByteArray() : null,
-                n.getInheritGroup());
+                n.getInheritGroup(), n.hasFacts() ? WireValues.facts(n.getFacts()) : SourceFacts.NONE);
     }
 
     private static NewInode.Times times(InodeTimes t) {

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -34,6 +35,7 @@ import io.nokv.proto.fsmeta.v1.QuotaInfo;
 import io.nokv.proto.fsmeta.v1.SessionInfo;
 import io.nokv.proto.fsmeta.v1.SnapshotDetails;
 import io.nokv.proto.fsmeta.v1.SnapshotScheduleInfo;
+import io.nokv.proto.fsmeta.v1.SourceFactsInfo;
 
 /** Answers of the namespace as messages, and back. */
 public final class WireValues {
@@ -91,13 +93,31 @@ public final class WireValues {
         if (a.target() != null) {
             out.setTarget(wrap(a.target()));
         }
+        if (!a.facts().isEmpty()) {
+            out.setFacts(facts(a.facts()));
+        }
         return out.build();
     }
 
     public static Attributes attributes(InodeInfo i) {
         return new Attributes(i.getInode(), fileType(i.getTypeValue()), i.getMode(), i.getUid(), i.getGid(),
                 i.getLinkCount(), i.getSize(), i.getRdev(), i.getAtimeNs(), i.getMtimeNs(), i.getCtimeNs(),
-                i.getCreatedNs(), i.getVersion(), i.hasTarget() ? i.getTarget().toByteArray() : null);
+                i.getCreatedNs(), i.getVersion(), i.hasTarget() ? i.getTarget().toByteArray() : null,
+                i.hasFacts() ? facts(i.getFacts()) : SourceFacts.NONE);
+    }
+
+    static SourceFactsInfo facts(SourceFacts facts) {
+        SourceFactsInfo.Builder out = SourceFactsInfo.newBuilder().setOwnerName(facts.ownerName())
+                .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs());
+        if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
+            out.setAllocatedBytes(facts.allocatedBytes());
+        }
+        return out.build();
+    }
+
+    static SourceFacts facts(SourceFactsInfo info) {
+        return new SourceFacts(info.hasAllocatedBytes() ? info.getAllocatedBytes() : SourceFacts.UNKNOWN,
+                info.getOwnerName(), info.getGroupName(), info.getInode(), info.getBirthNs());
     }
 
     public static EntryInfo entry(Entry e) {
@@ -196,11 +216,12 @@ public final class WireValues {
     }
 
     public static DuResponse usage(DiskUsage u) {
-        return DuResponse.newBuilder().setFiles(u.files()).setDirectories(u.directories()).setBytes(u.bytes()).build();
+        return DuResponse.newBuilder().setFiles(u.files()).setDirectories(u.directories()).setBytes(u.bytes())
+                .setAllocatedBytes(u.allocatedBytes()).build();
     }
 
     public static DiskUsage usage(DuResponse u) {
-        return new DiskUsage(u.getFiles(), u.getDirectories(), u.getBytes());
+        return new DiskUsage(u.getFiles(), u.getDirectories(), u.getBytes(), u.getAllocatedBytes());
     }
 
     public static SnapshotDetails snapshot(SnapshotInfo s) {

@@ -58,7 +58,8 @@ final class ContentPrimitive {
                 : m.present(b.ctimeNs());
         InodeBody after = new InodeBody(b.type(), b.mode(), b.uid(), b.gid(), content.size, b.rdev(), b.atimeNs(),
                 mtime, ctime,
-                b.createdNs(), b.target(), b.hasXattrs(), hasContent);
+                b.createdNs(), b.target(), b.hasXattrs(), hasContent,
+                b.facts().after(content.size != b.size(), false, false), 0);
         return w.change().changesBytes() ? content.withoutStaleEtag(b, after) : after;
     }
 

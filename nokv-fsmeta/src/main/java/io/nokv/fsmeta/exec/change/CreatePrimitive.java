@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
@@ -67,11 +68,11 @@ public final class CreatePrimitive {
         NewInode n = c.inode().inheritsGroup() ? inherited(m, c.parent(), c.inode()) : c.inode();
         boolean directory = n.type() == FileType.DIRECTORY;
         long inode = m.newInode(directory, c.parent(), parent.state());
-        InodeBody body = body(n, m.nowNs());
+        InodeBody body = body(n, m.nowNs(), m.storable(n.facts()));
         m.txn.insert(Keys.dentry(m.mount, c.parent(), c.name()),
                 new DentryRecord.Embedded(inode, body).encode(c.parent()));
         m.txn.insert(Keys.inode(m.mount, inode), InodeRecord.Located.of(c.parent(), c.name(), body).encode());
-        effects.entries(c.parent(), 1, directory).charge(c.parent(), body.size());
+        effects.entries(c.parent(), 1, directory).charge(c.parent(), body);
         if (Inodes.isTrash(c.parent())) {
             // Full quotas are why trees are removed.
             effects.ownedAnyway(body);
@@ -102,7 +103,8 @@ public final class CreatePrimitive {
             return n;
         }
         int mode = n.type() == FileType.DIRECTORY ? n.mode() | SETGID : n.mode();
-        return new NewInode(n.type(), mode, n.uid(), from.gid(), n.size(), n.rdev(), n.times(), n.target());
+        return new NewInode(n.type(), mode, n.uid(), from.gid(), n.size(), n.rdev(), n.times(), n.target())
+                .withFacts(n.facts().after(false, false, from.gid() != n.gid()));
     }
 
     public static NamespaceException exists(MountChanges m, long parent, io.nokv.fsmeta.api.FileName name) {
@@ -110,7 +112,7 @@ public final class CreatePrimitive {
                 "directory " + parent + " of mount " + m.reads.mountName + " already has an entry " + name);
     }
 
-    private static InodeBody body(NewInode n, long nowNs) {
+    private static InodeBody body(NewInode n, long nowNs, SourceFacts facts) {
         boolean directory = n.type() == FileType.DIRECTORY;
         long size = n.target() == null ? n.size() : n.target().length;
         long atime = n.times() == null ? nowNs : n.times().atimeNs();
@@ -118,6 +120,6 @@ public final class CreatePrimitive {
         long ctime = directory ? 0 : n.times() == null ? nowNs : n.times().ctimeNs();
         byte[] target = n.target() == null ? null : n.target().clone();
         return new InodeBody(n.type(), n.mode(), n.uid(), n.gid(), size, n.rdev(), atime, mtime, ctime, nowNs, target,
-                false);
+                false, false, facts, 0);
     }
 }

@@ -27,6 +27,7 @@ public final class Effects {
         long subdirectories;
         long bytes;
         long inodes;
+        long allocatedBytes;
         /** The part of bytes and inodes that belongs to hard-linked inodes; {@link LinkedScopes} charges their scopes. */
         long linkedBytes;
         long linkedInodes;
@@ -112,14 +113,27 @@ public final class Effects {
         return this;
     }
 
-    /** An inode of {@code bytes} is charged in its home from now on. */
-    Effects charge(long home, long bytes) {
-        return charge(home, bytes, 1);
+    /** Charges an inode in its accounting directory. */
+    Effects charge(long home, InodeBody body) {
+        return charge(home, body.size(), 1).allocate(home, body.facts().countedBytes());
     }
 
-    /** An inode of {@code bytes} is no longer charged in its home. */
-    Effects discharge(long home, long bytes) {
-        return charge(home, -bytes, -1);
+    /** Removes the charge of an inode from its accounting directory. */
+    Effects discharge(long home, InodeBody body) {
+        return charge(home, -body.size(), -1).allocate(home, -body.facts().countedBytes());
+    }
+
+    /** Counts a change of an inode's allocated bytes. The accounting directory of a root is 0, and counts nothing. */
+    Effects reallocate(long home, InodeBody before, InodeBody after) {
+        return home == 0 ? this : allocate(home, after.facts().countedBytes() - before.facts().countedBytes());
+    }
+
+    /** Adds to the allocated bytes of a directory, which no quota limits. */
+    public Effects allocate(long home, long bytes) {
+        if (bytes != 0) {
+            on(home).allocatedBytes += bytes;
+        }
+        return this;
     }
 
     Effects charge(long home, long bytes, long inodes) {
@@ -172,6 +186,11 @@ public final class Effects {
         on(home).linkedBytes += bytes;
         on(home).linkedInodes += inodes;
         return charge(home, bytes, inodes);
+    }
+
+    /** Adds ({@code sign} 1) or removes ({@code sign} -1) the whole charge of a hard-linked inode. */
+    Effects chargeLinked(long home, InodeBody body, int sign) {
+        return chargeLinked(home, sign * body.size(), sign).allocate(home, sign * body.facts().countedBytes());
     }
 
     /** Changes the usage of one directory scope and no counter of a directory. */
@@ -274,6 +293,9 @@ public final class Effects {
         if (d.inodes != 0) {
             deltas.add(Delta.addBounded(DirectoryState.INODES, d.inodes, 0, Long.MAX_VALUE));
         }
+        if (d.allocatedBytes != 0) {
+            deltas.add(Delta.add(DirectoryState.ALLOCATED_BYTES, d.allocatedBytes));
+        }
         if (d.subdirectories > 0) {
             DirectoryState state = m.reads.requireDirectory(directory).state();
             if (state.subdirectories() + d.subdirectories > NamespaceLimits.MAX_SUBDIRECTORIES) {
@@ -287,7 +309,7 @@ public final class Effects {
         }
         if (!deltas.isEmpty()) {
             m.txn.add(Keys.directory(m.mount, directory), deltas);
-            m.changes.totals.add(m.mount, directory, d.entries, d.subdirectories, d.inodes, d.bytes);
+            m.changes.totals.add(m.mount, directory, d.entries, d.subdirectories, d.inodes, d.bytes, d.allocatedBytes);
         }
     }
 

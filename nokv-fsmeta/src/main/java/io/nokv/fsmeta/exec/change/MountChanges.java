@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -202,6 +203,11 @@ public final class MountChanges {
 
     InodeBody touched(InodeBody body) {
         return body.withCtime(present(body.ctimeNs()));
+    }
+
+    /** Returns the facts, or none while a node of an earlier release could not read them. */
+    SourceFacts storable(SourceFacts facts) {
+        return facts.isEmpty() || changes.shared.runner.pendingUpgrade(5) == null ? facts : SourceFacts.NONE;
     }
 
     /** The present for a time that was {@code before}. */

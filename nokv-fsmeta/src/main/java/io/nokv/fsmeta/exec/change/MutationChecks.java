@@ -34,6 +34,10 @@ final class MutationChecks {
                 if (s.size() != null) {
                     notNegative("size", s.size());
                 }
+                if (s.has(Mutation.SetAttrOption.REFRESH)
+                        && !s.equals(Mutation.SetAttr.refresh(s.mount(), s.inode(), s.atimeNs(), s.facts()))) {
+                    throw invalid("a SetAttr with REFRESH can set only the atime and the facts");
+                }
                 boolean twice = s.has(Mutation.SetAttrOption.ATIME_NOW) && s.atimeNs() != null
                         || s.has(Mutation.SetAttrOption.MTIME_NOW) && s.mtimeNs() != null;
                 if (twice || s.has(Mutation.SetAttrOption.SIZE_AT_LEAST) && s.size() == null) {
@@ -134,6 +138,7 @@ final class MutationChecks {
 
     private static void newInode(NewInode n) {
         given("type", n.type());
+        given("facts", n.facts());
         mode(n.mode());
         notNegative("size", n.size());
         notNegative("device number", n.rdev());

@@ -119,7 +119,7 @@ public final class OpenFiles {
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
         ContentPrimitive.remove(m, inode, body);
-        new Effects(m).entries(Inodes.ORPHANS, -1, false).discharge(Inodes.ORPHANS, body.size())
+        new Effects(m).entries(Inodes.ORPHANS, -1, false).discharge(Inodes.ORPHANS, body)
                 .owned(body, null).write();
         return true;
     }
@@ -154,7 +154,7 @@ public final class OpenFiles {
         m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Located(Inodes.ORPHANS, name).encode());
         m.txn.insert(Keys.dentry(m.mount, Inodes.ORPHANS, name),
                 new DentryRecord.Embedded(inode, m.touched(body)).encode(Inodes.ORPHANS));
-        effects.entries(Inodes.ORPHANS, 1, false).charge(Inodes.ORPHANS, body.size());
+        effects.entries(Inodes.ORPHANS, 1, false).charge(Inodes.ORPHANS, body);
     }
 
     /** Returns "inode.parent.grandparent...". Grants need the ancestors, because the parent may be removed while the file is open. */

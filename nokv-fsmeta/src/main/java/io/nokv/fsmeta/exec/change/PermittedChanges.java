@@ -190,7 +190,8 @@ final class PermittedChanges {
             mode &= ~Permissions.SETGID;
         }
         Mutation.Create made = new Mutation.Create(c.mount(), c.parent(), c.name(), new NewInode(n.type(), mode,
-                may.who.uid(), group, n.size(), n.rdev(), n.times(), n.target()));
+                may.who.uid(), group, n.size(), n.rdev(), n.times(), n.target())
+                .withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())));
         PosixAcl own = access;
         return together(() -> {
             MutationResult result = changes.apply(made);
@@ -231,7 +232,7 @@ final class PermittedChanges {
         // As in truncate(2) and write(2), write permission is enough to update the mtime together with the size.
         boolean times = s.atimeNs() != null || s.mtimeNs() != null || s.ctimeNs() != null
                 || s.has(SetAttrOption.ATIME_NOW) || (s.has(SetAttrOption.MTIME_NOW) && s.size() == null);
-        if (s.mode() != null || times && !touches) {
+        if (s.mode() != null || s.facts() != null || s.has(SetAttrOption.REFRESH) || times && !touches) {
             may.requireOwner(before);
         }
         if (s.size() != null || touches && !may.owns(before)) {
@@ -239,7 +240,7 @@ final class PermittedChanges {
         }
         Integer mode = mode(s, before);
         return changes.apply(new Mutation.SetAttr(s.mount(), s.inode(), mode, s.uid(), s.gid(), s.size(), s.atimeNs(),
-                s.mtimeNs(), s.ctimeNs(), s.options()));
+                s.mtimeNs(), s.ctimeNs(), s.options(), s.facts()));
     }
 
     /** The owner may fill a read-only file in the transaction that creates it, as open(2) allows. The owner could also change its mode. */

@@ -27,7 +27,7 @@ final class Removal {
         m.pathsChanged(dentry.inode(), dentry.record().type());
         return switch (dentry.record()) {
             case DentryRecord.Embedded e -> {
-                ofInode(m, effects.discharge(dentry.parent(), e.body().size()), e.inode(), dentry.parent(), e.body());
+                ofInode(m, effects.discharge(dentry.parent(), e.body()), e.inode(), dentry.parent(), e.body());
                 yield true;
             }
             case DentryRecord.Remote r -> ofLink(m, effects, r.inode(), dentry.parent(), dentry.name());
@@ -51,7 +51,7 @@ final class Removal {
         m.txn.delete(Keys.linkName(m.mount, inode, parent, name));
         LinkedScopes.afterNameRemoved(m, effects, inode, before, parent);
         if (before.links() == 1) {
-            ofInode(m, effects.chargeLinked(before.home(), -before.body().size(), -1), inode, parent, before.body());
+            ofInode(m, effects.chargeLinked(before.home(), before.body(), -1), inode, parent, before.body());
             return true;
         }
         InodeBody body = m.touched(before.body());
@@ -60,7 +60,7 @@ final class Removal {
                 : m.reads.firstName(inode).parent();
         m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Whole(body, before.links() - 1, home).encode());
         if (home != before.home()) {
-            effects.chargeLinked(before.home(), -body.size(), -1).chargeLinked(home, body.size(), 1);
+            effects.chargeLinked(before.home(), body, -1).chargeLinked(home, body, 1);
         }
         changedAtOtherNames(m, inode, parent, name);
         return false;
@@ -112,7 +112,7 @@ final class Removal {
         m.txn.delete(Keys.directory(m.mount, inode));
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
-        effects.discharge(dentry.parent(), body.size()).owned(body, null);
+        effects.discharge(dentry.parent(), body).owned(body, null);
         m.event(WatchEvent.Kind.REMOVED, inode, null, inode);
     }
 }

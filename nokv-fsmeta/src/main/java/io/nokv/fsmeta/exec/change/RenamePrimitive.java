@@ -150,8 +150,8 @@ final class RenamePrimitive {
         effects.entries(moved.parent(), -1, moved.isDirectory()).entries(toParent, 1, moved.isDirectory());
         DentryRecord dentry = switch (moved.record()) {
             case DentryRecord.Embedded e -> {
-                InodeBody body = e.body().isDirectory() || !touches ? e.body() : m.touched(e.body());
-                effects.discharge(moved.parent(), body.size()).charge(toParent, body.size());
+                InodeBody body = e.body().isDirectory() || !touches ? e.body().rewritten() : m.touched(e.body());
+                effects.discharge(moved.parent(), body).charge(toParent, body);
                 if (body.isDirectory()) {
                     moveDirectory(m, effects, moved, toParent, touches);
                 }
@@ -202,11 +202,11 @@ final class RenamePrimitive {
         LinkedScopes.afterNameRemoved(m, effects, inode, before, moved.parent());
         LinkedScopes.beforeNameAdded(m, effects, inode, before, toParent);
         m.txn.insert(Keys.linkName(m.mount, inode, toParent, toName), LinkNameRecord.encode());
-        InodeBody body = touches ? m.touched(before.body()) : before.body();
+        InodeBody body = touches ? m.touched(before.body()) : before.body().rewritten();
         long home = Removal.isHomeWithout(m, inode, before.home(), moved.parent()) ? before.home() : toParent;
         m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Whole(body, before.links(), home).encode());
         if (home != before.home()) {
-            effects.chargeLinked(before.home(), -body.size(), -1).chargeLinked(home, body.size(), 1);
+            effects.chargeLinked(before.home(), body, -1).chargeLinked(home, body, 1);
         }
         Removal.changedAtOtherNames(m, inode, toParent, toName);
     }

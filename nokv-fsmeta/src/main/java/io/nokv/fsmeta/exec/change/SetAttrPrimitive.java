@@ -1,12 +1,14 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.SetAttrOption;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
@@ -24,7 +26,40 @@ final class SetAttrPrimitive {
     private SetAttrPrimitive() {}
 
     static MutationResult apply(MountChanges m, Mutation.SetAttr s) {
-        return update(m, s, before -> changed(m, s, before));
+        return s.has(SetAttrOption.REFRESH) ? refresh(m, s) : update(m, s, before -> changed(m, s, before));
+    }
+
+    /** Stores the atime and the facts. No index has them, so the row is written past the indexes. */
+    private static MutationResult refresh(MountChanges m, Mutation.SetAttr s) {
+        m.changes.shared.runner.requireFormat(5, "refreshing access times");
+        FoundInode found = m.reads.inode(s.inode());
+        if (found == null) {
+            throw m.reads.noInode(s.inode());
+        }
+        Effects effects = new Effects(m);
+        switch (found.record()) {
+            case InodeRecord.Located at -> {
+                Found dentry = m.reads.requireDentry(at.parent(), at.name());
+                InodeBody before = ((DentryRecord.Embedded) dentry.record()).body();
+                InodeBody after = refreshed(s, before, dentry.version());
+                m.changes.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
+                        new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
+                effects.reallocate(at.parent(), before, after);
+            }
+            case InodeRecord.Whole whole -> {
+                InodeBody after = refreshed(s, whole.body(), found.version());
+                m.changes.txn.put(Keys.inode(m.mount, s.inode()),
+                        new InodeRecord.Whole(after, whole.links(), whole.home()).encode());
+                effects.reallocate(whole.home(), whole.body(), after);
+            }
+        }
+        effects.write();
+        return new MutationResult(0, m.reads.entryOf(s.inode()), null, false);
+    }
+
+    private static InodeBody refreshed(Mutation.SetAttr s, InodeBody b, long rowVersion) {
+        return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(), s.facts() == null ? b.facts() : s.facts(),
+                b.version(rowVersion));
     }
 
     /** Rewrites the attributes of the inode of {@code s} by {@code change}, and updates usage and watches. */
@@ -46,7 +81,7 @@ final class SetAttrPrimitive {
                 if (s.mode() != null || s.uid() != null || s.gid() != null) {
                     m.accessChanged(s.inode(), at, after);
                 }
-                effects.charge(at.parent(), after.size() - before.size(), 0);
+                effects.charge(at.parent(), after.size() - before.size(), 0).reallocate(at.parent(), before, after);
                 effects.owned(before, after);
                 m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), s.inode());
                 directory(m, effects, s, before);
@@ -59,7 +94,7 @@ final class SetAttrPrimitive {
                     if (after.size() != whole.body().size()) {
                         LinkedScopes.resized(m, effects, s.inode(), whole.home(), after.size() - whole.body().size());
                     }
-                    effects.owned(whole.body(), after);
+                    effects.owned(whole.body(), after).reallocate(whole.home(), whole.body(), after);
                 }
                 if (s.mode() != null || s.uid() != null || s.gid() != null) {
                     m.pathsChanged(s.inode(), after.type());
@@ -86,7 +121,13 @@ final class SetAttrPrimitive {
         if (m.txn.written(key) != null) {
             return;
         }
-        m.txn.put(key, m.txn.get(key));
+        m.txn.put(key, switch (found.record()) {
+            case InodeRecord.Whole whole ->
+                new InodeRecord.Whole(whole.body().rewritten(), whole.links(), whole.home()).encode();
+            case InodeRecord.Located(long parent, FileName name, _) -> new DentryRecord.Embedded(inode,
+                    ((DentryRecord.Embedded) m.reads.requireDentry(parent, name).record()).body().rewritten())
+                    .encode(parent);
+        });
         if (notifies && at == null) {
             Removal.changedAtOtherNames(m, inode, 0, null);
         } else if (notifies) {
@@ -97,7 +138,7 @@ final class SetAttrPrimitive {
     /** Whether all that changes is in the S row. */
     private static boolean onlyTimesOfADirectory(Mutation.SetAttr s, InodeBody body) {
         return body.isDirectory() && s.mode() == null && s.uid() == null && s.gid() == null && s.size() == null
-                && s.atimeNs() == null && !s.has(SetAttrOption.ATIME_NOW);
+                && s.facts() == null && s.atimeNs() == null && !s.has(SetAttrOption.ATIME_NOW);
     }
 
     private static void directory(MountChanges m, Effects effects, Mutation.SetAttr s, InodeBody body) {
@@ -121,6 +162,10 @@ final class SetAttrPrimitive {
         if (s.mode() != null && b.hasXattrs() && (s.mode() == b.mode() || ((s.mode() ^ b.mode()) & 0777) != 0)) {
             XattrPrimitive.followMode(m, s.inode(), s.mode());
         }
+        SourceFacts facts = s.facts() != null
+                ? m.storable(s.facts())
+                : b.facts().after(size != b.size(), s.uid() != null && s.uid() != b.uid(),
+                        s.gid() != null && s.gid() != b.gid());
         boolean directory = b.isDirectory();
         long mtime = directory ? 0 : time(m, s.has(SetAttrOption.MTIME_NOW), s.mtimeNs(), b.mtimeNs());
         long ctime = directory ? 0 : s.ctimeNs() != null ? s.ctimeNs() : m.touched(b).ctimeNs();
@@ -128,7 +173,7 @@ final class SetAttrPrimitive {
                 s.uid() != null ? s.uid() : b.uid(),
                 s.gid() != null ? s.gid() : b.gid(), size, b.rdev(),
                 time(m, s.has(SetAttrOption.ATIME_NOW), s.atimeNs(), b.atimeNs()), mtime, ctime, b.createdNs(),
-                b.target(), b.hasXattrs(), b.hasContent());
+                b.target(), b.hasXattrs(), b.hasContent(), facts, 0);
         return ContentPrimitive.resize(m, s.inode(), b, after);
     }
 

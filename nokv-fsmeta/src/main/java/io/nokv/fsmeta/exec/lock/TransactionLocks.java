@@ -10,6 +10,7 @@ import io.nokv.fsmeta.exec.lock.LockService.Lock;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RefreshedRows;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -150,7 +151,8 @@ public final class TransactionLocks implements Leaseholder {
             if (rows.get(i) == null || txn.written(keys.get(i)) != null) {
                 continue;
             }
-            if (now != null && hasChanged(now.get(i), txn.version())) {
+            if (now != null && hasChanged(now.get(i), txn.version())
+                    && !RefreshedRows.mayOverwrite(txn, keys.get(i), now.get(i))) {
                 changed.add(i);
             } else if (granted.get(i).mode() != Mode.WRITE) {
                 lockedRows.putIfAbsent(granted.get(i), new LockedRow(keys.get(i), txn.version()));
@@ -245,7 +247,9 @@ public final class TransactionLocks implements Leaseholder {
         if (!earlier.isEmpty()) {
             List<View.Versioned> now = runner.viewAt(txn.version())
                     .multiGetVersioned(earlier.stream().map(LockedRow::key).toList());
-            if (IntStream.range(0, earlier.size()).anyMatch(i -> hasChanged(now.get(i), earlier.get(i).readVersion))) {
+            if (IntStream.range(0, earlier.size()).anyMatch(i -> hasChanged(now.get(i), earlier.get(i).readVersion)
+                    && !RefreshedRows.isOnlyRefreshedSince(earlier.get(i).readVersion, earlier.get(i).key,
+                            now.get(i)))) {
                 throw new NamespaceException(Reason.CONFLICT,
                         "another client changed a row that this transaction had locked; retry the transaction");
             }

@@ -245,7 +245,9 @@ public final class BlockScan implements Rows<EntryBlock> {
         }
         if (ofDirectories) {
             links[i] = 1;
-            versions[i] = version;
+            versions[i] = dentry.hasKeptVersion() && decoded(i, parent) instanceof DentryRecord.Embedded e
+                    ? e.body().version(version)
+                    : version;
         }
     }
 

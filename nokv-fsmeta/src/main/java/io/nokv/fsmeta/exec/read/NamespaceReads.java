@@ -283,14 +283,15 @@ public class NamespaceReads {
 
     public static Attributes fileAttributes(long inode, InodeBody b, long links, long version) {
         return new Attributes(inode, b.type(), b.mode(), b.uid(), b.gid(), links, b.size(), b.rdev(), b.atimeNs(),
-                b.mtimeNs(), b.ctimeNs(), b.createdNs(), version, b.target());
+                b.mtimeNs(), b.ctimeNs(), b.createdNs(), b.version(version), b.target(), b.facts());
     }
 
-    public static Attributes directoryAttributes(long inode, InodeBody b, long bodyVersion, FoundDirectory found) {
+    public static Attributes directoryAttributes(long inode, InodeBody b, long rowVersion, FoundDirectory found) {
+        long bodyVersion = b.version(rowVersion);
         DirectoryState s = found.state;
         long version = bodyVersion == 0 || found.version == 0 ? 0 : Math.max(bodyVersion, found.version);
         return new Attributes(inode, b.type(), b.mode(), b.uid(), b.gid(), 2 + s.subdirectories(), b.size(), b.rdev(),
-                b.atimeNs(), s.mtimeNs(), s.ctimeNs(), b.createdNs(), version, null);
+                b.atimeNs(), s.mtimeNs(), s.ctimeNs(), b.createdNs(), version, null, b.facts());
     }
 
     /** One name of the inode with its attributes; the root's has its own inode as parent and no name, an orphan's neither. */

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Slice;
 import io.nokv.base.tree.Memo;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
@@ -35,6 +36,7 @@ public final class TreeUsage {
     private long files;
     private long directories;
     private long bytes;
+    private long allocatedBytes;
     /** Hard-linked inodes with names here that are charged outside. */
     private final InodeSet fromOutside = new InodeSet();
     private final LongPredicate isInside;
@@ -71,7 +73,9 @@ public final class TreeUsage {
                 }
             }
         }
-        return new DiskUsage(sum.files, sum.directories + 1, sum.bytes + reads.getAttr(root).size());
+        Attributes own = reads.getAttr(root);
+        return new DiskUsage(sum.files, sum.directories + 1, sum.bytes + own.size(),
+                sum.allocatedBytes + own.facts().countedBytes());
     }
 
     /** Nothing is outside but the trash. */
@@ -93,6 +97,7 @@ public final class TreeUsage {
         files += counts.inodes() - counts.directories();
         directories += counts.directories();
         bytes += counts.bytes();
+        allocatedBytes += counts.allocatedBytes();
     }
 
     private void addFromOutside(long directory) {
@@ -143,6 +148,7 @@ public final class TreeUsage {
             if (!isInside.test(whole.home()) && fromOutside.add(linked.get(i))) {
                 files++;
                 bytes += whole.body().size();
+                allocatedBytes += whole.body().facts().countedBytes();
             }
         }
         linked.clear();

@@ -64,6 +64,9 @@ final class RequestDigest {
                     number(out, n);
                 }
                 s.options().stream().sorted().forEach(option -> out.u8(option.ordinal()));
+                if (s.facts() != null) {
+                    s.facts().write(out.u8('F'), 0);
+                }
             }
             case Mutation.Link l -> name(out.u8('L').u64(l.inode()).u64(l.parent()), l.name());
             case Mutation.Open o -> out.u8('O').u64(o.inode()).u64(o.session());
@@ -129,6 +132,9 @@ final class RequestDigest {
         out.bytes(n.target() == null ? new byte[0] : n.target());
         if (n.inheritsGroup()) {
             out.u8(1);
+        }
+        if (n.facts() != null && !n.facts().isEmpty()) {
+            n.facts().write(out.u8('F'), 0);
         }
     }
 

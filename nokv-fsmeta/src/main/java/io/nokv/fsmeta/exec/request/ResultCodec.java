@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.exec.support.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ final class ResultCodec {
     private static final int REPLACED = 2;
     private static final int INODE_REMOVED = 4;
     private static final int REFUSED = 8;
+    /** A bit beside the code of the type. */
+    private static final int HAS_FACTS = 64;
     private static final int MAX_REFUSAL_BYTES = 1 << 16;
 
     private ResultCodec() {}
@@ -80,11 +83,15 @@ final class ResultCodec {
     private static void entry(ByteWriter out, Entry e) {
         Attributes a = e.attributes();
         out.varint(e.parent()).bytes(e.name() == null ? new byte[0] : e.name().bytes());
-        out.varint(a.inode()).u8(a.type().code()).varint(a.mode()).u32(a.uid()).u32(a.gid()).varint(a.linkCount())
+        out.varint(a.inode()).u8(a.type().code() | (a.facts().isEmpty() ? 0 : HAS_FACTS)).varint(a.mode()).u32(a.uid())
+                .u32(a.gid()).varint(a.linkCount())
                 .varint(a.size()).varint(a.rdev()).u64(a.atimeNs()).u64(a.mtimeNs()).u64(a.ctimeNs()).u64(a.createdNs())
                 .varint(a.version());
         if (a.type() == FileType.SYMLINK) {
             out.bytes(a.target());
+        }
+        if (!a.facts().isEmpty()) {
+            a.facts().write(out, 0);
         }
     }
 
@@ -113,7 +120,8 @@ final class ResultCodec {
         long parent = in.varint();
         byte[] name = in.raw(in.varint(FileName.MAX_BYTES));
         long inode = in.varint();
-        FileType type = FileType.ofCode(in.u8());
+        int code = in.u8();
+        FileType type = FileType.ofCode(code & ~HAS_FACTS);
         if (type == null) {
             throw new NokvException(FailureCode.CORRUPTION,
                     "cannot repeat the response to a retried request: its stored result is damaged or from a "
@@ -121,7 +129,8 @@ final class ResultCodec {
         }
         Attributes attributes = new Attributes(inode, type, in.varint(Limits.MAX_MODE), in.u32(), in.u32(), in.varint(),
                 in.varint(), in.varint(), in.u64(), in.u64(), in.u64(), in.u64(), in.varint(),
-                type == FileType.SYMLINK ? in.raw(in.varint(NamespaceLimits.MAX_TARGET_BYTES)) : null);
+                type == FileType.SYMLINK ? in.raw(in.varint(NamespaceLimits.MAX_TARGET_BYTES)) : null,
+                (code & HAS_FACTS) == 0 ? SourceFacts.NONE : SourceFacts.read(in, 0));
         return new Entry(parent, name.length == 0 ? null : FileName.of(name), attributes);
     }
 
@@ -142,6 +151,6 @@ final class ResultCodec {
         Attributes a = e.attributes();
         return new Entry(e.parent(), e.name(),
                 new Attributes(a.inode(), a.type(), a.mode(), a.uid(), a.gid(), a.linkCount(), a.size(), a.rdev(),
-                        a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), version, a.target()));
+                        a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), version, a.target(), a.facts()));
     }
 }

@@ -234,7 +234,8 @@ final class Restoration {
         putAside(there);
         standIn(row.inode(), apply(new Mutation.Create(mount, parent, row.after().name(),
                 new NewInode(was.type(), was.mode(), was.uid(), was.gid(), was.target() == null ? was.size() : 0,
-                        was.rdev(), new NewInode.Times(was.atimeNs(), was.mtimeNs(), changes.nowNs), was.target())))
+                        was.rdev(), new NewInode.Times(was.atimeNs(), was.mtimeNs(), changes.nowNs), was.target())
+                        .withFacts(was.facts())))
                 .inode());
     }
 
@@ -338,7 +339,7 @@ final class Restoration {
                 was.isDirectory() ? null : different(was.mtimeNs(), is.mtimeNs()), null);
         if (set.mode() != null || set.uid() != null || set.gid() != null || set.size() != null
                 || set.mtimeNs() != null) {
-            apply(set);
+            apply(set.withFacts(was.facts()));
         }
         if (row.type() == FileType.FILE) {
             new ContentCopy(mount, StoredContent.of(then.reads, row.inode()), was).start(StoredContent.of(reads, inode))

@@ -354,7 +354,7 @@ public final class SubtreeClone {
     private long create(ChangeSet changes, long in, FileName as, Attributes a, boolean mayHaveXattrs) {
         long made = changes.apply(new Mutation.Create(mount, in, as,
                 new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
-                        new NewInode.Times(a.atimeNs(), a.mtimeNs(), changes.nowNs), a.target())))
+                        new NewInode.Times(a.atimeNs(), a.mtimeNs(), changes.nowNs), a.target()).withFacts(a.facts())))
                 .entry().inode();
         if (mayHaveXattrs) {
             for (Xattr xattr : from.reads.xattrs(a.inode())) {

@@ -27,7 +27,8 @@ record DeltaPages(long id, int rows) {
             while (rest.hasNext() && out.size() < ROW_BYTES) {
                 Map.Entry<Long, DirectoryDeltas.Delta> next = rest.next();
                 DirectoryDeltas.Delta d = next.getValue();
-                PendingDeltas.write(out, mount, next.getKey(), d.parent, d.entries, d.directories, d.inodes, d.bytes);
+                PendingDeltas.write(out, mount, next.getKey(), d.parent, d.entries, d.directories, d.inodes, d.bytes,
+                        d.allocated);
             }
             txn.putExpiring(PagedEvents.key(id, rows++), out.toBytes(), ttlMillis);
         }
@@ -46,7 +47,7 @@ record DeltaPages(long id, int rows) {
                 throw new NokvException(FailureCode.VERSION_TOO_OLD, "the deltas of a large transaction have expired");
             }
             PendingDeltas.decode(new ByteReader(page), (_, directory, parent, entries, directories, inodes,
-                    bytes) -> into.add(directory, parent, entries, directories, inodes, bytes));
+                    bytes, allocated) -> into.add(directory, parent, entries, directories, inodes, bytes, allocated));
         }
     }
 }

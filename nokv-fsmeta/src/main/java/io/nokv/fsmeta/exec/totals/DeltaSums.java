@@ -30,15 +30,15 @@ public final class DeltaSums {
 
     /** Passes the mount of each delta in an annotation to {@code consumer}. */
     public static void mounts(byte[] annotation, LongConsumer consumer) {
-        decode(annotation, (mount, _, _, _, _, _, _) -> consumer.accept(mount));
+        decode(annotation, (mount, _, _, _, _, _, _, _) -> consumer.accept(mount));
     }
 
     /** Returns an annotation with only the deltas of {@code mount}, or none if there are no such deltas. */
     public static List<byte[]> select(byte[] annotation, long mount) {
         ByteWriter out = new ByteWriter(32);
-        decode(annotation, (of, directory, parent, entries, directories, inodes, bytes) -> {
+        decode(annotation, (of, directory, parent, entries, directories, inodes, bytes, allocated) -> {
             if (of == mount) {
-                PendingDeltas.write(out, mount, directory, parent, entries, directories, inodes, bytes);
+                PendingDeltas.write(out, mount, directory, parent, entries, directories, inodes, bytes, allocated);
             }
         });
         return out.size() == 0 ? List.of() : List.of(Annotations.ofDeltas(out.toBytes()));
@@ -54,13 +54,14 @@ public final class DeltaSums {
     /** Adds a result of {@link #select}. Versions must ascend. */
     public void add(long version, byte[] selected) {
         newest = version;
-        decode(selected, (_, directory, parent, entries, directories, inodes, bytes) -> {
+        decode(selected, (_, directory, parent, entries, directories, inodes, bytes, allocated) -> {
             if (directory == DirectoryDeltas.NOT_INLINE) {
                 // The reader does not use a sum that includes such a commit.
-                PendingDeltas.write(at(version), mount, directory, parent, entries, directories, inodes, bytes);
+                PendingDeltas.write(at(version), mount, directory, parent, entries, directories, inodes, bytes,
+                        allocated);
                 return;
             }
-            sum.add(directory, parent, entries, directories, inodes, bytes);
+            sum.add(directory, parent, entries, directories, inodes, bytes, allocated);
             if (parent != DirectoryDeltas.SAME_PARENT) {
                 movedAt.put(directory, version);
             }
@@ -74,11 +75,11 @@ public final class DeltaSums {
     /** Passes the sum as annotations with their versions, in ascending order. The last has the version of the last commit. Call it once. */
     public void forEach(ObjLongConsumer<byte[]> consumer) {
         sum.byDirectory.forEach((directory, d) -> PendingDeltas.write(at(movedAt.getOrDefault(directory, newest)),
-                mount, directory, d.parent, d.entries, d.directories, d.inodes, d.bytes));
+                mount, directory, d.parent, d.entries, d.directories, d.inodes, d.bytes, d.allocated));
         if (newest != 0 && !records.containsKey(newest)) {
             // The reader needs the version of the last change.
             long any = Objects.requireNonNull(sum.byDirectory.keySet().iterator().next());
-            PendingDeltas.write(at(newest), mount, any, DirectoryDeltas.SAME_PARENT, 0, 0, 0, 0);
+            PendingDeltas.write(at(newest), mount, any, DirectoryDeltas.SAME_PARENT, 0, 0, 0, 0, 0);
         }
         records.forEach((version, out) -> consumer.accept(Annotations.ofDeltas(out.toBytes()), version));
     }

@@ -18,16 +18,18 @@ final class DirectoryDeltas {
         long directories;
         long inodes;
         long bytes;
+        long allocated;
     }
 
     final Map<Long, Delta> byDirectory = new HashMap<>();
 
-    void add(long directory, long parent, long entries, long directories, long inodes, long bytes) {
+    void add(long directory, long parent, long entries, long directories, long inodes, long bytes, long allocated) {
         Delta delta = byDirectory.computeIfAbsent(directory, _ -> new Delta());
         delta.parent = parent == SAME_PARENT ? delta.parent : parent;
         delta.entries += entries;
         delta.directories += directories;
         delta.inodes += inodes;
         delta.bytes += bytes;
+        delta.allocated += allocated;
     }
 }

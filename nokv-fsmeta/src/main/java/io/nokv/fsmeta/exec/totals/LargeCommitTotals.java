@@ -52,12 +52,13 @@ final class LargeCommitTotals {
         write(new TotalsHeader(version, 0));
     }
 
-    private void add(long of, long directory, long parent, long entries, long directories, long inodes, long bytes) {
+    private void add(long of, long directory, long parent, long entries, long directories, long inodes, long bytes,
+            long allocated) {
         if (of != mount.mount()) {
             return;
         }
         if (directory != DirectoryDeltas.NOT_INLINE) {
-            pending.add(directory, parent, entries, directories, inodes, bytes);
+            pending.add(directory, parent, entries, directories, inodes, bytes, allocated);
         } else if (entries == 0) {
             throw new NokvException(FailureCode.VERSION_TOO_OLD,
                     "a large transaction of an earlier release has not logged its deltas");

@@ -115,7 +115,7 @@ final class LogTail {
 
         @Override
         public void delta(long mount, long directory, long parent, long entries, long subdirectories, long inodes,
-                long bytes) {
+                long bytes, long allocated) {
             LogTail tail = tails.get(mount);
             if (tail == null || version <= tail.reached || tail.largeCommit != 0) {
                 return;
@@ -127,7 +127,7 @@ final class LogTail {
             }
             int before = tail.directories();
             tail.changedAt = version;
-            tail.deltas.add(directory, parent, entries, subdirectories, inodes, bytes);
+            tail.deltas.add(directory, parent, entries, subdirectories, inodes, bytes, allocated);
             directories += tail.directories() - before;
         }
     }

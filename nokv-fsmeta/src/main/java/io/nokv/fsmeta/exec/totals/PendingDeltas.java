@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The changes that one transaction makes to the counters and parents of directories, and their encoding in the change log. Not thread-safe.
  *
  * <pre>
- * deltas = (varint:mount varint:group u8:present fields, [varint:group of the parent] [entries] [directories] [inodes] [bytes])*
+ * deltas = (varint:mount varint:group u8:present fields, [varint:group of the parent] [entries] [directories] [inodes] [bytes] [allocated])*
  * </pre>
  *
  * A record of group 0 refers to {@link DeltaPages}, with their rows as its entries and their id as its inodes. Without entries, it declares that
@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class PendingDeltas {
     /** A receiver of decoded records. */
     interface Reader {
-        void delta(long mount, long directory, long parent, long entries, long directories, long inodes, long bytes);
+        void delta(long mount, long directory, long parent, long entries, long directories, long inodes, long bytes,
+                long allocated);
     }
 
     // The fields of a record.
@@ -37,7 +38,8 @@ public final class PendingDeltas {
     private static final int DIRECTORIES = 4;
     private static final int INODES = 5;
     private static final int BYTES = 6;
-    private static final int FIELDS = 7;
+    private static final int ALLOCATED = 7;
+    private static final int FIELDS = 8;
 
     private static final long[] NO_RECORDS = {};
     /** Fewer records are logged without merging those of the same directory. */
@@ -63,19 +65,20 @@ public final class PendingDeltas {
     }
 
     /** Records a change of the counters of a directory. */
-    public void add(long mount, long directory, long entries, long subdirectories, long inodes, long bytes) {
-        if ((entries | subdirectories | inodes | bytes) != 0) {
-            append(mount, directory, DirectoryDeltas.SAME_PARENT, entries, subdirectories, inodes, bytes);
+    public void add(long mount, long directory, long entries, long subdirectories, long inodes, long bytes,
+            long allocated) {
+        if ((entries | subdirectories | inodes | bytes | allocated) != 0) {
+            append(mount, directory, DirectoryDeltas.SAME_PARENT, entries, subdirectories, inodes, bytes, allocated);
         }
     }
 
     /** Records that a directory is created in {@code parent} or moves there. The parent of a removed directory is 0. */
     public void setParent(long mount, long directory, long parent) {
-        append(mount, directory, parent, 0, 0, 0, 0);
+        append(mount, directory, parent, 0, 0, 0, 0, 0);
     }
 
     private void append(long mount, long directory, long parent, long entries, long directories, long inodes,
-            long bytes) {
+            long bytes, long allocated) {
         if (end == records.length) {
             records = Arrays.copyOf(records, Math.max(2 * FIELDS, 2 * end));
         }
@@ -86,6 +89,7 @@ public final class PendingDeltas {
         records[end + DIRECTORIES] = directories;
         records[end + INODES] = inodes;
         records[end + BYTES] = bytes;
+        records[end + ALLOCATED] = allocated;
         end += FIELDS;
         applied = null;
     }
@@ -142,7 +146,7 @@ public final class PendingDeltas {
 
     private static void addTo(DirectoryDeltas deltas, long[] records, int at) {
         deltas.add(records[at + DIRECTORY], records[at + PARENT], records[at + ENTRIES], records[at + DIRECTORIES],
-                records[at + INODES], records[at + BYTES]);
+                records[at + INODES], records[at + BYTES], records[at + ALLOCATED]);
     }
 
     private void append(long mount, DirectoryDeltas deltas, @Nullable Spillable spillable) {
@@ -150,12 +154,13 @@ public final class PendingDeltas {
             append(mount, DeltaPages.write(txn, entropy.nextLong(), spillable.changeRetentionMillis(), mount, deltas));
         } else {
             deltas.byDirectory.forEach(
-                    (directory, d) -> append(mount, directory, d.parent, d.entries, d.directories, d.inodes, d.bytes));
+                    (directory, d) -> append(mount, directory, d.parent, d.entries, d.directories, d.inodes, d.bytes,
+                            d.allocated));
         }
     }
 
     private void append(long mount, DeltaPages pages) {
-        append(mount, DirectoryDeltas.NOT_INLINE, DirectoryDeltas.SAME_PARENT, pages.rows(), 0, pages.id(), 0);
+        append(mount, DirectoryDeltas.NOT_INLINE, DirectoryDeltas.SAME_PARENT, pages.rows(), 0, pages.id(), 0, 0);
     }
 
     /** Returns by how many inodes a mount grows, or {@link Integer#MAX_VALUE} if some of its deltas are in pages. */
@@ -205,16 +210,17 @@ public final class PendingDeltas {
         ByteWriter out = new ByteWriter(USUAL_RECORD_BYTES * (end / FIELDS + 1));
         for (int at = 0; at < end; at += FIELDS) {
             write(out, records[at + MOUNT], records[at + DIRECTORY], records[at + PARENT], records[at + ENTRIES],
-                    records[at + DIRECTORIES], records[at + INODES], records[at + BYTES]);
+                    records[at + DIRECTORIES], records[at + INODES], records[at + BYTES], records[at + ALLOCATED]);
         }
         return out.toBytes();
     }
 
     /** Encodes one record. */
     static void write(ByteWriter out, long mount, long directory, long parent, long entries, long directories,
-            long inodes, long bytes) {
+            long inodes, long bytes, long allocated) {
         int present = bit(parent != DirectoryDeltas.SAME_PARENT, PARENT) | bit(entries != 0, ENTRIES)
-                | bit(directories != 0, DIRECTORIES) | bit(inodes != 0, INODES) | bit(bytes != 0, BYTES);
+                | bit(directories != 0, DIRECTORIES) | bit(inodes != 0, INODES) | bit(bytes != 0, BYTES)
+                | bit(allocated != 0, ALLOCATED);
         out.varint(mount).varint(Inodes.group(directory)).u8(present);
         if (has(present, PARENT)) {
             out.varint(Inodes.group(parent));
@@ -223,6 +229,7 @@ public final class PendingDeltas {
         writeUnlessZero(out, directories);
         writeUnlessZero(out, inodes);
         writeUnlessZero(out, bytes);
+        writeUnlessZero(out, allocated);
     }
 
     private static int bit(boolean isPresent, int field) {
@@ -246,7 +253,8 @@ public final class PendingDeltas {
             long directories = has(present, DIRECTORIES) ? in.signedVarint() : 0;
             long inodes = has(present, INODES) ? in.signedVarint() : 0;
             long bytes = has(present, BYTES) ? in.signedVarint() : 0;
-            reader.delta(mount, directory, parent, entries, directories, inodes, bytes);
+            long allocated = has(present, ALLOCATED) ? in.signedVarint() : 0;
+            reader.delta(mount, directory, parent, entries, directories, inodes, bytes, allocated);
         }
     }
 

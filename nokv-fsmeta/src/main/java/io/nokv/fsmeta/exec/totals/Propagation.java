@@ -29,6 +29,7 @@ final class Propagation {
         long directories;
         long inodes;
         long bytes;
+        long allocated;
 
         Node(Long directory) {
             this.directory = directory;
@@ -39,6 +40,7 @@ final class Propagation {
             directories += sign * totals.directories();
             inodes += sign * totals.inodes();
             bytes += sign * totals.bytes();
+            allocated += sign * totals.allocatedBytes();
         }
     }
 
@@ -90,7 +92,8 @@ final class Propagation {
         }
         DirectoryDeltas.Delta delta = deltas.byDirectory.get(node.directory);
         if (delta != null) {
-            node.add(new DirectoryTotals(0, delta.entries, delta.directories, delta.inodes, delta.bytes), 1);
+            node.add(new DirectoryTotals(0, delta.entries, delta.directories, delta.inodes, delta.bytes,
+                    delta.allocated), 1);
         }
         if (delta != null && delta.parent != DirectoryDeltas.SAME_PARENT) {
             parent = delta.parent;
@@ -111,7 +114,7 @@ final class Propagation {
             done++;
             Node parent = node.parent;
             DirectoryTotals after = new DirectoryTotals(parent == null ? 0 : parent.directory, node.entries,
-                    node.directories, node.inodes, node.bytes);
+                    node.directories, node.inodes, node.bytes, node.allocated);
             if (!after.equals(node.before)) {
                 changed.put(node.directory, after);
             }

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
@@ -86,7 +87,7 @@ public final class BlockConditions {
 
     /** Returns whether a column of a tree walk needs nothing but the entry. */
     public static boolean isOfEntry(String column) {
-        return !Set.of("path", "depth", "target", "xattrs").contains(column);
+        return !Set.of("path", "depth", "target", "xattrs").contains(column) && !FileRow.isFact(column);
     }
 
     /** Returns whether {@link #within} accepts a column. */

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.TableColumn;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -48,7 +49,7 @@ public final class BlockReader {
         fields = new Field[columns.length];
         for (int i = 0; i < columns.length; i++) {
             String column = names.get(i);
-            forms[i] = switch (column) {
+            forms[i] = FileRow.isFact(column) ? Form.NOTHING : switch (column) {
                 case "", "target", "xattrs" -> Form.NOTHING;
                 case "extension" -> Form.EXTENSION;
                 case "path" -> Form.PATH;
@@ -72,7 +73,7 @@ public final class BlockReader {
 
     /** What the column is made of; null for the others. */
     static Field field(String column) {
-        return switch (column) {
+        return FileRow.isFact(column) ? null : switch (column) {
             case "", "path", "depth", "mount", "name", "name_bytes", "target", "xattrs" -> null;
             case "extension" -> Field.TYPE;
             case "created_at" -> Field.CREATED;

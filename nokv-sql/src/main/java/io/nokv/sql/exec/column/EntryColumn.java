@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.sql.catalog.FileRow;
 import java.util.Arrays;
 
 /**
@@ -44,7 +45,7 @@ public abstract class EntryColumn {
 
     /** Null when it takes a row. */
     public static EntryColumn of(String column) {
-        return switch (column) {
+        return FileRow.isFact(column) ? null : switch (column) {
             case "" -> new Nothing();
             case "path", "depth", "mount", "target", "xattrs" -> null;
             case "extension" -> new Extension();

@@ -67,8 +67,8 @@ final class BlockListing implements PathListing<BlockListing> {
     private @Nullable Rows<EntryBlock> scan;
     private EntryBlock block = NO_ENTRIES;
     private int at = -1;
-    /** The remaining symlinks of the block, with their targets. */
-    private @Nullable Map<FileName, Entry> symlinks;
+    /** The remaining entries of the block that need a lookup. */
+    private @Nullable Map<FileName, Entry> lookedUp;
 
     private BlockListing(Reads reads, long directory, PathBounds bounds, long globState, @Nullable BlockListing parent,
             byte[] key) {
@@ -140,7 +140,7 @@ final class BlockListing implements PathListing<BlockListing> {
         EntryBlock next = scan == null ? null : scan.next();
         block = next == null ? NO_ENTRIES : next;
         at = -1;
-        symlinks = null;
+        lookedUp = null;
         if (next == null) {
             close();
         }
@@ -156,20 +156,22 @@ final class BlockListing implements PathListing<BlockListing> {
         return at;
     }
 
-    /** Returns the current entry with the fields of the walk. With {@code withTarget}, one lookup reads the targets of all symlinks of the block. */
-    Entry entry(boolean withTarget) {
+    /** Returns the current entry with the fields of the walk. One lookup reads all entries of the block that need one. */
+    Entry entry(FileColumns.Lookups lookups) {
         FileName name = block.name(at);
-        if (!withTarget || block.number(Field.TYPE, at) != SYMLINK) {
+        boolean all = lookups == FileColumns.Lookups.ALL;
+        if (!all && (lookups == FileColumns.Lookups.NONE || block.number(Field.TYPE, at) != SYMLINK)) {
             return block.entry(at, directory, name);
         }
-        if (symlinks == null) {
-            symlinks = reads.view
+        if (lookedUp == null) {
+            lookedUp = reads.view
                     .batchLookup(reads.mount,
-                            IntStream.range(at, block.count()).filter(i -> block.number(Field.TYPE, i) == SYMLINK)
+                            IntStream.range(at, block.count())
+                                    .filter(i -> all || block.number(Field.TYPE, i) == SYMLINK)
                                     .mapToObj(i -> new EntryKey(directory, block.name(i))).toList())
                     .stream().filter(Objects::nonNull).collect(Collectors.toMap(Entry::name, entry -> entry));
         }
-        Entry entry = symlinks.get(name);
+        Entry entry = lookedUp.get(name);
         // The session's transaction may have removed it since the block was read.
         return entry != null ? entry : block.entry(at, directory, name);
     }

@@ -39,12 +39,33 @@ final class DuScan implements Source {
         long files;
         long directories = 1;
         long bytes;
+        long allocatedBytes;
+        final boolean isMeasured;
 
         Directory(String path, int depth, Attributes attributes) {
             this.path = path;
             this.depth = depth;
             this.inode = attributes.inode();
-            this.bytes = attributes.size();
+            this.isMeasured = attributes.facts().knownAllocatedBytes() != null;
+            addSizes(attributes);
+        }
+
+        void addSizes(Attributes attributes) {
+            bytes += attributes.size();
+            allocatedBytes += attributes.facts().countedBytes();
+        }
+
+        void set(DiskUsage usage) {
+            files = usage.files();
+            directories = usage.directories();
+            bytes = usage.bytes();
+            allocatedBytes = usage.allocatedBytes();
+        }
+
+        /** Totals do not count the known values, so a sum of 0 is unknown unless the directory has a value itself. */
+        DuRow row() {
+            return new DuRow(path, depth, inode, files, directories, bytes,
+                    isMeasured || allocatedBytes != 0 ? (Long) allocatedBytes : null);
         }
     }
 
@@ -98,9 +119,9 @@ final class DuScan implements Source {
         if (depth > 0) {
             return new DuScan(x, view, path, root, depth);
         }
-        DiskUsage usage = view.du(path.mount(), root.inode(), x::tick);
-        return Source.of(List.of(new DuRow(path.base().isEmpty() ? "/" : path.base(), 0, root.inode(), usage.files(),
-                usage.directories(), usage.bytes())));
+        Directory top = new Directory(path.base().isEmpty() ? "/" : path.base(), 0, root.attributes());
+        top.set(view.du(path.mount(), root.inode(), x::tick));
+        return Source.of(List.of(top.row()));
     }
 
     @Override
@@ -114,7 +135,7 @@ final class DuScan implements Source {
             if (ended || ahead.depth() <= open.peek().depth) {
                 Directory done = close(open.pop());
                 if (done.depth <= maxDepth) {
-                    return new DuRow(done.path, done.depth, done.inode, done.files, done.directories, done.bytes);
+                    return done.row();
                 }
                 continue;
             }
@@ -130,16 +151,14 @@ final class DuScan implements Source {
             parent.files += done.files;
             parent.directories += done.directories;
             parent.bytes += done.bytes;
+            parent.allocatedBytes += done.allocatedBytes;
         }
         return done;
     }
 
     private void sum(Directory directory) {
         try {
-            DiskUsage usage = view.du(mount, directory.inode, x::tick);
-            directory.files = usage.files();
-            directory.directories = usage.directories();
-            directory.bytes = usage.bytes();
+            directory.set(view.du(mount, directory.inode, x::tick));
         } catch (NamespaceException e) {
             // A walk finds nothing in a directory that the user may not list.
             if (e.reason() != Reason.PERMISSION_DENIED) {
@@ -165,7 +184,7 @@ final class DuScan implements Source {
             x.budget().charge(BYTES_PER_SEEN_INODE);
         }
         open.peek().files++;
-        open.peek().bytes += attributes.size();
+        open.peek().addSizes(attributes);
     }
 
     @Override

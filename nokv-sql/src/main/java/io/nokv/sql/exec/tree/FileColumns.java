@@ -1,6 +1,7 @@
 package io.nokv.sql.exec.tree;
 
 import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockReader;
@@ -9,13 +10,20 @@ import java.util.Set;
 
 /** The columns of the table {@code files} that an operator reads, and the fields of entries that they need. */
 public final class FileColumns {
+    /** The entries that must be looked up, because blocks lack some of their columns. */
+    enum Lookups {
+        NONE, SYMLINKS, ALL
+    }
+
     private final BlockReader reader;
-    private final boolean hasTarget;
+    private final Lookups lookups;
 
     /** @param columns indexes into the table's columns; -1 for a field that stays NULL */
     public FileColumns(int[] columns) {
         reader = new BlockReader(NamespaceTable.FILES.columns(), columns).withInodes();
-        hasTarget = names().contains("target");
+        lookups = names().stream().anyMatch(FileRow::isFact)
+                ? Lookups.ALL
+                : names().contains("target") ? Lookups.SYMLINKS : Lookups.NONE;
     }
 
     List<String> names() {
@@ -31,8 +39,13 @@ public final class FileColumns {
         return reader.needed();
     }
 
-    boolean hasTarget() {
-        return hasTarget;
+    Lookups lookups() {
+        return lookups;
+    }
+
+    /** Returns whether each row needs a lookup. A walk batches these, but a scan does not. */
+    public boolean looksUpAll() {
+        return lookups == Lookups.ALL;
     }
 
     boolean areOfEntry() {

@@ -102,9 +102,9 @@ public final class FileReader {
         return new FileRow(Objects.requireNonNull(pathOf(entry.parent())) + "/" + entry.name().escaped(), entry, null);
     }
 
-    /** Returns the rows of entries that were read from blocks, and that therefore lack the targets of symlinks. */
+    /** Returns the rows of entries that were read from blocks, and that therefore lack the targets of symlinks and the facts. */
     List<FileRow> rowsOf(List<Entry> entries, FileColumns columns) {
-        List<Entry> whole = columns.hasTarget()
+        List<Entry> whole = columns.lookups() != FileColumns.Lookups.NONE
                 ? view.batchLookup(mount,
                         entries.stream().map(entry -> new EntryKey(entry.parent(), entry.name())).toList())
                 : entries;
@@ -121,7 +121,7 @@ public final class FileReader {
         lookups.stream().filter(lookup -> lookup.key != null).forEach(lookup -> keys.add(lookup.key));
         Iterator<Entry> found = keys.isEmpty()
                 ? Collections.emptyIterator()
-                : (columns.hasTarget()
+                : (columns.lookups() != FileColumns.Lookups.NONE
                         ? view.batchLookup(mount, keys)
                         : view.batchLookup(mount, keys, columns.fields()))
                         .iterator();

@@ -53,7 +53,7 @@ public final class FileScan implements Operator {
     public record Target(Execution execution, NamespaceView view, String mount, FileReader reader,
             FileColumns columns) {
         FileWalk.Options walkOptions(FileWalk.Filter entries, @Nullable PathGlob glob, long maxDepth) {
-            return new FileWalk.Options(columns.fields(), columns.hasTarget(), entries, glob, maxDepth);
+            return new FileWalk.Options(columns.fields(), columns.lookups(), entries, glob, maxDepth);
         }
     }
 

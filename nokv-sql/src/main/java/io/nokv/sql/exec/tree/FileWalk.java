@@ -20,10 +20,11 @@ final class FileWalk implements Rows<FileRow> {
      * The parts of a walk's request that are the same in all directories.
      *
      * @param fields the attributes that the entries need, including the inode number and the type
-     * @param targets whether symlinks need their targets
+
      * @param glob null to enter all directories
      */
-    record Options(Set<Field> fields, boolean targets, Filter filter, @Nullable PathGlob glob, long maxDepth) {}
+    record Options(Set<Field> fields, FileColumns.Lookups lookups, Filter filter, @Nullable PathGlob glob,
+            long maxDepth) {}
 
     /** A test of entries before their paths are built. The walk enters directories whether or not they pass. */
     interface Filter {
@@ -68,7 +69,7 @@ final class FileWalk implements Rows<FileRow> {
             if (options.filter.accepts(block, i)) {
                 return new FileRow(
                         listing.path() + NameEscapes.escape(block.names(), block.nameFrom(i), block.nameTo(i)),
-                        listing.entry(options.targets), null);
+                        listing.entry(options.lookups), null);
             }
         }
         return null;

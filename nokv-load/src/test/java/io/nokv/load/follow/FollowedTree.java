@@ -1,0 +1,187 @@
+package io.nokv.load.follow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.load.directory.ImportOptions;
+import io.nokv.load.directory.ImportReport;
+import io.nokv.load.directory.LocalMirror;
+import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.load.directory.TreeImport;
+import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.TargetDirectory;
+import io.nokv.testing.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+/** A real tree, a namespace in memory, and a follower between them that a test starts and stops. */
+final class FollowedTree implements AutoCloseable {
+    static final String MOUNT = NamespaceUnderTest.MOUNT;
+    static final long ROOT = Namespace.ROOT_INODE;
+    static final XattrName LABEL = XattrName.of("user.label");
+
+    final Path top;
+    final NamespaceUnderTest database = TestStore.KV.namespace();
+    final Namespace namespace = database.namespace();
+    final Queue<String> notices = new ConcurrentLinkedQueue<>();
+    Hints hints;
+    private final Path output;
+    private Follower follower;
+    private CompletableFuture<Void> end;
+
+    /** @param directory an empty directory, which gets the tree as its entry "source" */
+    FollowedTree(Path directory) throws IOException {
+        top = Files.createDirectory(directory.resolve("source"));
+        output = directory.resolve("output");
+    }
+
+    private ImportOptions options() {
+        return new ImportOptions(top.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, Set.of(), 50, 2, true,
+                false, false, false);
+    }
+
+    ImportReport runImport() {
+        database.clock.passMillis(10);
+        return new TreeImport(namespace, options()).run();
+    }
+
+    /** Starts the follower, and waits for its first comparison. */
+    void follow(Watching watching) {
+        database.clock.passMillis(10);
+        hints = new Hints();
+        follower = new Follower(namespace, TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
+                new Follower.Settings(MOUNT, "/", "file://" + top, watching == Watching.NONE ? "stdin" : "inotify", "f",
+                        3_600_000, 600_000, new LoadOptions(true, true, false, 50, 2)),
+                context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace()), hints,
+                notices::add);
+        end = CompletableFuture.runAsync(follower, work -> Thread.ofPlatform().start(work));
+        catchUp(true);
+    }
+
+    void stop() {
+        if (follower != null) {
+            follower.stop();
+            follower = null;
+            end.orTimeout(1, TimeUnit.MINUTES).join();
+        }
+    }
+
+    Source state() {
+        return Await.value("the source", () -> namespace.sources().list(MOUNT, 0), all -> !all.isEmpty()).getFirst();
+    }
+
+    /** Waits as wait_for_source does, and returns why the wait fails, or null. */
+    String obstacle(boolean isComplete) {
+        state();
+        long request = namespace.sources().change(MOUNT, ROOT, new SourceChange.Request(isComplete)).requests().last();
+        return Await.value("the follower's answer", this::state, now -> {
+            end.getNow(null);
+            return now.isAnswered(request, isComplete);
+        }).obstacle(request, isComplete, "");
+    }
+
+    void catchUp(boolean isComplete) {
+        assertNull(obstacle(isComplete), notices::toString);
+    }
+
+    /** Runs a script in the tree, and returns its output. */
+    String shell(String script) {
+        int status = run(script);
+        try {
+            String text = Files.readString(output);
+            assertEquals(0, status, () -> script + ": " + text);
+            return text;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs a script in the tree, and returns its exit status. */
+    int run(String script) {
+        database.clock.passMillis(10);
+        try {
+            Process process = new ProcessBuilder("bash", "-ec", script).directory(top.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile()).start();
+            try {
+                assertTrue(process.waitFor(1, TimeUnit.MINUTES), script);
+                return process.exitValue();
+            } finally {
+                process.destroyForcibly();
+            }
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(script, e);
+        }
+    }
+
+    Attributes stat(String path) {
+        return namespace.lookupPath(MOUNT, ("/" + path).getBytes(UTF_8), false, 0).attributes();
+    }
+
+    void label(String path, String value) {
+        database.clock.passMillis(10);
+        namespace.apply(
+                new Mutation.SetXattr(MOUNT, stat(path).inode(), LABEL, value.getBytes(UTF_8), Mutation.XattrMode.ANY),
+                null);
+    }
+
+    /** Labels each entry with its path. */
+    void labelAll(String... paths) {
+        List.of(paths).forEach(path -> label(path, path));
+    }
+
+    /** Returns the stored entries by path. */
+    Map<String, TreePage.Item> items() {
+        List<TreePage.Item> items = new ArrayList<>();
+        long version = namespace.readVersion();
+        for (byte[] next = new byte[0]; next != null;) {
+            TreePage page = namespace.listSubtree(MOUNT, ROOT,
+                    new TreeRange(new byte[0], next, new byte[0], TreeRange.Directories.ALL), List.of(LABEL), 1_000,
+                    version);
+            items.addAll(page.items());
+            next = page.next();
+        }
+        Map<String, TreePage.Item> byPath = new TreeMap<>();
+        items.forEach(item -> byPath.put(BytePaths.of(item.key()).replaceFirst("/$", ""), item));
+        return byPath;
+    }
+
+    Map<String, String> labels() {
+        Map<String, String> labels = new TreeMap<>();
+        items().forEach(
+                (path, item) -> item.xattrs().forEach(xattr -> labels.put(path, new String(xattr.value(), UTF_8))));
+        return labels;
+    }
+
+    @Override
+    public void close() {
+        try (database) {
+            stop();
+        }
+    }
+}

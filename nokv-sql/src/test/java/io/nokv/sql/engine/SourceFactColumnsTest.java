@@ -1,0 +1,99 @@
+package io.nokv.sql.engine;
+
+import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
+import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlSession;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** The system columns with the facts of a source, through each access path. */
+class SourceFactColumnsTest {
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+    private long image;
+
+    @BeforeEach
+    void fill() {
+        long directory = sql.fs.mkdir(ROOT, "d");
+        image = file(directory, "image", 1L << 40, new SourceFacts(4_096, "alice", "staff", 1, 1));
+        sql.fs.link(file(directory, "linked", 10, new SourceFacts(512, "bob", "", 2, 1)), ROOT, "other");
+        sql.fs.file(sql.fs.mkdir(ROOT, "native"), "f", 5);
+    }
+
+    private long file(long parent, String name, long size, SourceFacts facts) {
+        return sql.fs.apply(new Mutation.Create(MOUNT, parent, FileName.of(name),
+                new NewInode(FileType.FILE, 0644, 0, 0, size, 0, null, null).withFacts(facts))).entry().inode();
+    }
+
+    @AfterEach
+    void close() {
+        sql.close();
+    }
+
+    private Executable gives(String expected, String query) {
+        return () -> assertEquals(expected, String.join(" ", sql.lines(query)), query);
+    }
+
+    @Test
+    void everyAccessPathHasTheFacts() {
+        sql.update("CREATE INDEX by_size ON files (size)");
+        String facts = "SELECT allocated_bytes, owner_name, group_name FROM ";
+        String alice = "4096|alice|staff";
+        assertAll(gives(alice, facts + "files WHERE path = '/d/image'"),
+                gives(alice, facts + "files WHERE inode = " + image),
+                gives(alice, facts + "files WHERE name = 'image'"),
+                gives(alice, facts + "files WHERE size = 1099511627776"),
+                gives(alice, facts + "files WHERE allocated_bytes > 1000 AND owner_name IN ('alice', 'carol')"),
+                gives(alice, facts + "(VALUES ('/d/image')) v(p) JOIN files ON path = p"),
+                gives(alice, facts + "inodes WHERE owner_name = 'alice'"),
+                gives("NULL|NULL|NULL", facts + "files WHERE path = '/native/f'"),
+                gives("512|bob|NULL", facts + "files WHERE path LIKE '/d/l%'"),
+                gives("alice|4096 bob|512 NULL|NULL",
+                        "SELECT owner_name, sum(allocated_bytes) FROM inodes GROUP BY 1 ORDER BY 1"),
+                gives("alice|4096 bob|1024 NULL|NULL",
+                        "SELECT owner_name, sum(allocated_bytes) FROM files GROUP BY 1 ORDER BY 1"),
+                gives("/d/image", "SELECT path FROM files ORDER BY allocated_bytes DESC NULLS LAST LIMIT 1"),
+                gives("4096", "UPDATE files SET mode = 0 WHERE owner_name = 'alice' RETURNING allocated_bytes"));
+        assertFalse(sql.columns("SELECT * FROM files").toString().contains("allocated_bytes"));
+    }
+
+    @Test
+    void duSumsTheKnownAllocatedBytes() {
+        assertAll(gives("1099511627791|4608", "SELECT bytes, allocated_bytes FROM DU('/')"),
+                gives("/|4608 /d|4608 /native|NULL", "SELECT path, allocated_bytes FROM DU('/', 1) ORDER BY 1"));
+        sql.fs.unlink(ROOT, "other");
+        assertAll(gives("/|4608 /d|4608 /native|NULL", "SELECT path, allocated_bytes FROM DU('/', 1) ORDER BY 1"));
+    }
+
+    @Test
+    void aRefreshShowsInScansAndFailsNoTransaction() {
+        String scan = "SELECT atime_ns, version FROM entries WHERE size > 100";
+        Object version = sql.rows(scan).getFirst().getLast();
+        sql.fs.namespace().journals().set(MOUNT, 0, 0);
+        sql.fs.apply(Mutation.SetAttr.refresh(MOUNT, image, 7L, null));
+        assertEquals(List.of(List.of(7L, version)), sql.rows(scan));
+        assertEquals(0L, sql.value("SELECT count(*) FROM changes WHERE inode = " + image));
+        try (SqlSession worker = sql.openSession()) {
+            worker.setAutoCommit(false);
+            sql.rows(worker, "SELECT count(*) FROM files");
+            sql.fs.apply(Mutation.SetAttr.refresh(MOUNT, image, 8L, null));
+            sql.rows(worker, "SELECT path FROM files WHERE path = '/d/image' FOR UPDATE");
+            sql.update(worker, "UPDATE files SET xattrs['user.label'] = '\"x\"' WHERE path = '/d/image'");
+            sql.fs.apply(Mutation.SetAttr.refresh(MOUNT, image, 9L, null));
+            worker.commit();
+        }
+        assertEquals("x", sql.value("SELECT xattrs ->> 'user.label' FROM files WHERE path = '/d/image'"));
+    }
+}
