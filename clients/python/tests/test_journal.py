@@ -29,6 +29,18 @@ class JournalTest(MountCase):
         client.drop_journal()
         self.assertReason("NOT_FOUND", list, client.changes())
 
+    def test_a_failing_change_is_set_aside(self):
+        client = self.client
+        client.create_consumer("picky", follow_path="/images", max_attempts=2)
+        client.put("/images/bad", Content.inline(b"abc"))
+        for attempts in range(2):
+            (change,) = client.claim("picky", timeout=120)
+            self.assertEqual((attempts, 3), (change.attempts, change.size_delta))
+            client.fail("picky", [change], "cannot parse")
+        (consumer,) = client.consumers()
+        self.assertEqual(("images", 1, 0), (consumer.follow_path, consumer.set_aside, consumer.position))
+        self.assertFalse(client.finish("picky", [change]))
+
     def test_workers_count_each_change_once(self):
         client = self.client
         client.put("/count", Content.inline(b"0"))

@@ -38,6 +38,8 @@ class Change:
 
     The paths are those at the time of the change. `before` and `after` have a content only for a location. `xattrs_omitted` says that
     their extended attributes were too large to record. Whatever does not exist or is hidden is None.
+
+    `attempts` and `requeued` are set only by `claim`.
     """
 
     id: int
@@ -52,6 +54,11 @@ class Change:
     after: Entry | None
     xattrs_omitted: bool
     details: Mapping[str, str] = field(hash=False)
+    principal: str = ""
+    size_delta: int | None = None
+    tree_bytes: int | None = None
+    attempts: int = field(default=0, compare=False)
+    requeued: bool = field(default=False, compare=False)
 
     @property
     def time_ms(self) -> int:
@@ -68,7 +75,9 @@ class Change:
                       decode(message.path) or None, decode(message.old_path) or None,
                       entry(message.before, message.version - 1) if message.HasField("before") else None,
                       entry(message.after, message.version) if message.HasField("after") else None,
-                      message.before.xattrs_omitted or message.after.xattrs_omitted, dict(message.details))
+                      message.before.xattrs_omitted or message.after.xattrs_omitted, dict(message.details), message.principal,
+                      message.size_delta if message.HasField("size_delta") else None,
+                      message.tree_bytes if message.HasField("tree_bytes") else None, message.attempts, message.requeued)
 
 
 @dataclass(frozen=True)
@@ -82,11 +91,21 @@ class Consumer:
     position: int
     lag: float
     expired: bool
+    follow_path: str = ""
+    max_attempts: int = 0
+    retry_delay: float = 0.0
+    quiet: float = 0.0
+    directory_gone: bool = False
+    set_aside: int = 0
+    attempts: int = 0
+    last_error: str = ""
 
     @staticmethod
     def parse(message: pb.ConsumerInfo) -> Consumer:
         return Consumer(message.name, message.directory, message.after_version, message.audit, message.position,
-                        message.lag_ms / 1000, message.expired)
+                        message.lag_ms / 1000, message.expired, message.follow_path, message.settings.max_attempts,
+                        message.settings.retry_delay_ms / 1000, message.settings.quiet_ms / 1000, message.directory_gone,
+                        message.set_aside, message.attempts, message.last_error)
 
 
 @dataclass(frozen=True)
@@ -159,11 +178,23 @@ class JournalCalls(Calls):
             request.after_id, request.requires_complete = page[-1].id, True
 
     def create_consumer(self, name: str, path: PathLike = "/", *, after: int | Literal["oldest"] = 0,
-                        audit: bool = False) -> Consumer:
-        """Creates a consumer of the changes below a directory and above a version; 0 is now. `audit` adds users, grants and the like."""
+                        audit: bool = False, follow_path: str = "", max_attempts: int = 0, retry_delay: float = 0.0,
+                        quiet: float = 0.0) -> Consumer:
+        """Creates a consumer of the changes below a directory and above a version; 0 is now. `audit` adds users, grants and the like.
+
+        With `follow_path`, which is relative to `path`, it follows whichever directory is there. It sets a change aside after
+        `max_attempts` failures, waits `retry_delay` seconds after the first one, and offers a change only when its file has been
+        unchanged for `quiet` seconds.
+        """
+        settings = pb.ConsumerSettings(max_attempts=max_attempts, retry_delay_ms=millis(retry_delay), quiet_ms=millis(quiet))
         request = pb.CreateConsumerRequest(mount=self.mount, name=name, directory=self._inode(path), audit=audit,
-                                           after_version=_FROM_OLDEST if after == "oldest" else int(after))
-        return Consumer.parse(self._call("CreateConsumer", request, pb.ConsumerInfo, Repeat.NEVER))
+                                           after_version=_FROM_OLDEST if after == "oldest" else int(after),
+                                           follow_path=follow_path, settings=settings)
+        created = self._call("CreateConsumer", request, pb.ConsumerInfo, Repeat.NEVER)
+        if created.settings != settings or (follow_path.strip("/") and not created.follow_path):
+            self.drop_consumer(name)
+            raise NokvError("UNSUPPORTED", "a consumer with options or a path requires a server of release 0.5.0 or later")
+        return Consumer.parse(created)
 
     def consumers(self) -> list[Consumer]:
         return list(map(Consumer.parse, self._call("ListConsumers", pb.JournalRequest(mount=self.mount), pb.ConsumersResponse).consumers))
@@ -205,6 +236,17 @@ class JournalCalls(Calls):
         """Ends the leases of unfinished changes, so that other workers can claim them at once."""
         for batch in batches(change.id for change in changes):
             self._call("ReleaseChanges", pb.ReleaseChangesRequest(mount=self.mount, consumer=consumer, ids=batch), pb.ChangesResponse)
+
+    def fail(self, consumer: str, changes: Iterable[Change], error: str, *, set_aside: bool = False) -> None:
+        """Ends the leases of changes that could not be processed, and records why.
+
+        A single change has one more failed attempt, and several are claimed singly from now on. `set_aside` gives up on them at once.
+        """
+        request = pb.ReleaseChangesRequest(mount=self.mount, consumer=consumer, ids=[change.id for change in changes],
+                                           error=error or "the worker gave no reason",
+                                           effect="EFFECT_SET_ASIDE" if set_aside else "EFFECT_COUNT")
+        if not self._call("ReleaseChanges", request, pb.ChangesResponse).failure_recorded:
+            raise NokvError("UNSUPPORTED", "recording a failure requires a server of release 0.5.0 or later")
 
     def _sources(self) -> Sequence[pb.SourceInfo]:
         return list(self._call("ListSources", pb.ListSourcesRequest(mount=self.mount), pb.ListSourcesResponse).sources)

@@ -240,7 +240,7 @@ class ChangeAuthorityRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., action: _Optional[_Union[AuthorityAction, str]] = ..., owner: _Optional[str] = ..., era: _Optional[int] = ...) -> None: ...
 
 class ChangeInfo(_message.Message):
-    __slots__ = ["after", "before", "cause", "details", "id", "inode", "old_path", "operation", "path", "user", "version"]
+    __slots__ = ["after", "attempts", "before", "cause", "details", "id", "inode", "old_path", "operation", "path", "principal", "requeued", "size_delta", "tree_bytes", "user", "version"]
     class DetailsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -249,6 +249,7 @@ class ChangeInfo(_message.Message):
         value: str
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     AFTER_FIELD_NUMBER: _ClassVar[int]
+    ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     BEFORE_FIELD_NUMBER: _ClassVar[int]
     CAUSE_FIELD_NUMBER: _ClassVar[int]
     DETAILS_FIELD_NUMBER: _ClassVar[int]
@@ -257,9 +258,14 @@ class ChangeInfo(_message.Message):
     OLD_PATH_FIELD_NUMBER: _ClassVar[int]
     OPERATION_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
+    PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
+    REQUEUED_FIELD_NUMBER: _ClassVar[int]
+    SIZE_DELTA_FIELD_NUMBER: _ClassVar[int]
+    TREE_BYTES_FIELD_NUMBER: _ClassVar[int]
     USER_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     after: ChangedInode
+    attempts: int
     before: ChangedInode
     cause: str
     details: _containers.ScalarMap[str, str]
@@ -268,9 +274,13 @@ class ChangeInfo(_message.Message):
     old_path: bytes
     operation: str
     path: bytes
+    principal: str
+    requeued: bool
+    size_delta: int
+    tree_bytes: int
     user: str
     version: int
-    def __init__(self, id: _Optional[int] = ..., version: _Optional[int] = ..., operation: _Optional[str] = ..., cause: _Optional[str] = ..., user: _Optional[str] = ..., inode: _Optional[int] = ..., path: _Optional[bytes] = ..., old_path: _Optional[bytes] = ..., before: _Optional[_Union[ChangedInode, _Mapping]] = ..., after: _Optional[_Union[ChangedInode, _Mapping]] = ..., details: _Optional[_Mapping[str, str]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., version: _Optional[int] = ..., operation: _Optional[str] = ..., cause: _Optional[str] = ..., user: _Optional[str] = ..., inode: _Optional[int] = ..., path: _Optional[bytes] = ..., old_path: _Optional[bytes] = ..., before: _Optional[_Union[ChangedInode, _Mapping]] = ..., after: _Optional[_Union[ChangedInode, _Mapping]] = ..., details: _Optional[_Mapping[str, str]] = ..., principal: _Optional[str] = ..., size_delta: _Optional[int] = ..., tree_bytes: _Optional[int] = ..., attempts: _Optional[int] = ..., requeued: bool = ...) -> None: ...
 
 class ChangeSourceRequest(_message.Message):
     __slots__ = ["claim", "directory", "drop", "mount", "report", "request"]
@@ -345,12 +355,14 @@ class ChangedInode(_message.Message):
     def __init__(self, inode: _Optional[_Union[InodeInfo, _Mapping]] = ..., xattrs: _Optional[_Iterable[_Union[Xattr, _Mapping]]] = ..., xattrs_omitted: bool = ..., location: _Optional[str] = ..., version_id: _Optional[str] = ..., etag: _Optional[str] = ..., checksum: _Optional[str] = ...) -> None: ...
 
 class ChangesResponse(_message.Message):
-    __slots__ = ["active_reader", "changes"]
+    __slots__ = ["active_reader", "changes", "failure_recorded"]
     ACTIVE_READER_FIELD_NUMBER: _ClassVar[int]
     CHANGES_FIELD_NUMBER: _ClassVar[int]
+    FAILURE_RECORDED_FIELD_NUMBER: _ClassVar[int]
     active_reader: str
     changes: _containers.RepeatedCompositeFieldContainer[ChangeInfo]
-    def __init__(self, changes: _Optional[_Iterable[_Union[ChangeInfo, _Mapping]]] = ..., active_reader: _Optional[str] = ...) -> None: ...
+    failure_recorded: bool
+    def __init__(self, changes: _Optional[_Iterable[_Union[ChangeInfo, _Mapping]]] = ..., active_reader: _Optional[str] = ..., failure_recorded: bool = ...) -> None: ...
 
 class CheckDatabaseRequest(_message.Message):
     __slots__ = []
@@ -496,24 +508,46 @@ class ConfigureSnapshotsRequest(_message.Message):
     def __init__(self, keep_history: bool = ...) -> None: ...
 
 class ConsumerInfo(_message.Message):
-    __slots__ = ["after_version", "audit", "directory", "expired", "lag_ms", "mount", "name", "position"]
+    __slots__ = ["after_version", "attempts", "audit", "directory", "directory_gone", "expired", "follow_path", "lag_ms", "last_error", "mount", "name", "position", "set_aside", "settings"]
     AFTER_VERSION_FIELD_NUMBER: _ClassVar[int]
+    ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     AUDIT_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_GONE_FIELD_NUMBER: _ClassVar[int]
     EXPIRED_FIELD_NUMBER: _ClassVar[int]
+    FOLLOW_PATH_FIELD_NUMBER: _ClassVar[int]
     LAG_MS_FIELD_NUMBER: _ClassVar[int]
+    LAST_ERROR_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
+    SETTINGS_FIELD_NUMBER: _ClassVar[int]
+    SET_ASIDE_FIELD_NUMBER: _ClassVar[int]
     after_version: int
+    attempts: int
     audit: bool
     directory: int
+    directory_gone: bool
     expired: bool
+    follow_path: str
     lag_ms: int
+    last_error: str
     mount: str
     name: str
     position: int
-    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., directory: _Optional[int] = ..., after_version: _Optional[int] = ..., audit: bool = ..., position: _Optional[int] = ..., lag_ms: _Optional[int] = ..., expired: bool = ...) -> None: ...
+    set_aside: int
+    settings: ConsumerSettings
+    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., directory: _Optional[int] = ..., after_version: _Optional[int] = ..., audit: bool = ..., position: _Optional[int] = ..., lag_ms: _Optional[int] = ..., expired: bool = ..., follow_path: _Optional[str] = ..., settings: _Optional[_Union[ConsumerSettings, _Mapping]] = ..., directory_gone: bool = ..., set_aside: _Optional[int] = ..., attempts: _Optional[int] = ..., last_error: _Optional[str] = ...) -> None: ...
+
+class ConsumerSettings(_message.Message):
+    __slots__ = ["max_attempts", "quiet_ms", "retry_delay_ms"]
+    MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    QUIET_MS_FIELD_NUMBER: _ClassVar[int]
+    RETRY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    max_attempts: int
+    quiet_ms: int
+    retry_delay_ms: int
+    def __init__(self, max_attempts: _Optional[int] = ..., retry_delay_ms: _Optional[int] = ..., quiet_ms: _Optional[int] = ...) -> None: ...
 
 class ConsumersResponse(_message.Message):
     __slots__ = ["consumers"]
@@ -592,18 +626,22 @@ class CopyDatabaseResponse(_message.Message):
     def __init__(self, files: _Optional[_Union[CopyDatabaseResponse.Files, _Mapping]] = ..., content: _Optional[bytes] = ...) -> None: ...
 
 class CreateConsumerRequest(_message.Message):
-    __slots__ = ["after_version", "audit", "directory", "mount", "name"]
+    __slots__ = ["after_version", "audit", "directory", "follow_path", "mount", "name", "settings"]
     AFTER_VERSION_FIELD_NUMBER: _ClassVar[int]
     AUDIT_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    FOLLOW_PATH_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
+    SETTINGS_FIELD_NUMBER: _ClassVar[int]
     after_version: int
     audit: bool
     directory: int
+    follow_path: str
     mount: str
     name: str
-    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., directory: _Optional[int] = ..., after_version: _Optional[int] = ..., audit: bool = ...) -> None: ...
+    settings: ConsumerSettings
+    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., directory: _Optional[int] = ..., after_version: _Optional[int] = ..., audit: bool = ..., follow_path: _Optional[str] = ..., settings: _Optional[_Union[ConsumerSettings, _Mapping]] = ...) -> None: ...
 
 class CreateFixedSnapshotRequest(_message.Message):
     __slots__ = ["author", "keep_existing", "label", "message", "mount", "root_inode"]
@@ -1511,7 +1549,7 @@ class PathSpec(_message.Message):
     def __init__(self, path: _Optional[bytes] = ..., start: _Optional[int] = ..., symlinks: _Optional[_Union[PathSpec.Symlinks, str]] = ...) -> None: ...
 
 class PipelineCall(_message.Message):
-    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "find_by_xattr", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_consumers", "list_holds", "list_indexes", "list_mounts", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "measure_snapshot_blobs", "narrow_snapshot", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
+    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "find_by_xattr", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_consumers", "list_holds", "list_indexes", "list_mounts", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "measure_snapshot_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
     ABORT_UPLOADS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGE_BLOBS_FIELD_NUMBER: _ClassVar[int]
     APPLY_FIELD_NUMBER: _ClassVar[int]
@@ -1576,6 +1614,7 @@ class PipelineCall(_message.Message):
     MAX_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     MEASURE_SNAPSHOT_BLOBS_FIELD_NUMBER: _ClassVar[int]
     NARROW_SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
+    ON_BEHALF_OF_FIELD_NUMBER: _ClassVar[int]
     OPEN_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     PURGE_MOUNT_FIELD_NUMBER: _ClassVar[int]
@@ -1674,6 +1713,7 @@ class PipelineCall(_message.Message):
     max_staleness_ms: int
     measure_snapshot_blobs: ListSnapshotsRequest
     narrow_snapshot: NarrowSnapshotRequest
+    on_behalf_of: str
     open: OpenRequest
     principal: str
     purge_mount: PurgeMountRequest
@@ -1708,7 +1748,7 @@ class PipelineCall(_message.Message):
     transact: TransactRequest
     unlink: UnlinkRequest
     write_content: WriteContentRequest
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
 
 class PipelineError(_message.Message):
     __slots__ = ["code", "message", "reason", "region_unavailable", "retryable", "step"]
@@ -1947,16 +1987,25 @@ class RegisterMountRequest(_message.Message):
     def __init__(self, name: _Optional[str] = ...) -> None: ...
 
 class ReleaseChangesRequest(_message.Message):
-    __slots__ = ["consumer", "ids", "mount", "reader"]
+    __slots__ = ["consumer", "effect", "error", "ids", "mount", "reader"]
+    class Effect(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
     CONSUMER_FIELD_NUMBER: _ClassVar[int]
+    EFFECT_COUNT: ReleaseChangesRequest.Effect
+    EFFECT_FIELD_NUMBER: _ClassVar[int]
+    EFFECT_REPORT: ReleaseChangesRequest.Effect
+    EFFECT_SET_ASIDE: ReleaseChangesRequest.Effect
+    ERROR_FIELD_NUMBER: _ClassVar[int]
     IDS_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     READER_FIELD_NUMBER: _ClassVar[int]
     consumer: str
+    effect: ReleaseChangesRequest.Effect
+    error: str
     ids: _containers.RepeatedScalarFieldContainer[int]
     mount: str
     reader: str
-    def __init__(self, mount: _Optional[str] = ..., consumer: _Optional[str] = ..., ids: _Optional[_Iterable[int]] = ..., reader: _Optional[str] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., consumer: _Optional[str] = ..., ids: _Optional[_Iterable[int]] = ..., reader: _Optional[str] = ..., error: _Optional[str] = ..., effect: _Optional[_Union[ReleaseChangesRequest.Effect, str]] = ...) -> None: ...
 
 class RemoveDirRequest(_message.Message):
     __slots__ = ["mount", "name", "parent", "request_id"]

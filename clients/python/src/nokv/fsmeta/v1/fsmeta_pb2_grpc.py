@@ -1247,7 +1247,7 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ReleaseChanges(self, request, context):
-        """Ends the leases of unfinished changes, or of a reader. Errors: NOT_FOUND.
+        """Ends the leases of unfinished changes, or of a reader, or records why changes failed. Errors: NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

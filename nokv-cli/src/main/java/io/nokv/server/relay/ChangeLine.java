@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A change as one line of JSON. The members have the names of the columns of the table {@code changes}, and are omitted where those are NULL. Ids,
- * versions and inode numbers are strings, because many parsers round numbers above 2^53.
+ * versions and inode numbers are strings, because many parsers round numbers above 2^53. A requeued change arrives after changes with higher ids,
+ * and has the member {@code requeued}.
  */
 public record ChangeLine(long id, String json) {
     static ChangeLine of(String mount, JournalEntry change) {
@@ -35,6 +36,20 @@ public record ChangeLine(long id, String json) {
         putState(out, "old_", change.before());
         if (!change.details().isEmpty()) {
             change.details().forEach(out.putObject("details")::put);
+        }
+        List<String> fields = change.changedFields();
+        if (fields != null) {
+            fields.forEach(out.putArray("changed_fields")::add);
+        }
+        if (change.sizeDelta() != null) {
+            out.put("size_delta", change.sizeDelta());
+        }
+        if (change.treeBytes() != null) {
+            out.put("tree_bytes", change.treeBytes());
+        }
+        putText(out, "principal", change.principal());
+        if (change.requeued()) {
+            out.put("requeued", true);
         }
         return new ChangeLine(change.id(), out.toString());
     }

@@ -15,7 +15,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +90,12 @@ public final class KafkaSink implements Sink {
             result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             close();
-            throw new IOException("Kafka has not accepted the changes: " + describe(e), e);
+            String message = "Kafka has not accepted the changes: " + describe(e);
+            throw e.getCause() instanceof RecordTooLargeException
+                    || e.getCause() instanceof RecordBatchTooLargeException
+                    || e.getCause() instanceof InvalidRecordException
+                            ? new RejectedException(message)
+                            : new IOException(message, e);
         } catch (TimeoutException e) {
             close();
             throw new IOException("Kafka did not respond within " + timeout.toMillis() + " ms", e);

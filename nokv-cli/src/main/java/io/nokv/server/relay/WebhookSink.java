@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A sink that posts each batch as JSON lines. Only a status of 2xx accepts it. Messages omit the URL's path and query, which can hold a secret. */
 public final class WebhookSink implements Sink {
+    /** The statuses that blame the body of a request: Bad Request, Content Too Large and Unprocessable Content. */
+    private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
+
     private final URI url;
     private final @Nullable Path tokenFile;
     private final HttpClient client;
@@ -86,6 +90,9 @@ public final class WebhookSink implements Sink {
                 HttpResponse.BodyHandlers.discarding());
         try {
             int status = response.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            if (REJECTIONS.contains(status)) {
+                throw new RejectedException(webhook + " responded with status " + status);
+            }
             if (status < 200 || status > 299) {
                 throw new IOException(webhook + " responded with status " + status);
             }

@@ -18,11 +18,15 @@ import java.util.function.Supplier;
  * @param responseLimit the limit on the results of a transaction; null for none
  * @param isRetry whether the change was sent before under its request id, with an unknown outcome. A rejection is then stored under the id, so
  *     the earlier attempt cannot commit afterwards
+ * @param onBehalfOf the name of whoever caused a change outside NoKV, which a journal records as its {@link JournalEntry#principal}; empty for none.
+ *     It is not verified, and grants no rights
  */
 public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
-        ResponseLimit responseLimit, boolean isRetry) {
+        ResponseLimit responseLimit, boolean isRetry, String onBehalfOf) {
     /** Ten minutes: well within the time for which versions are kept. */
     public static final long MOST_STALENESS_MILLIS = 600_000;
+    /** The limit on the characters of {@link #onBehalfOf}. */
+    public static final int MAX_ON_BEHALF_OF_LENGTH = 1_024;
     /** Of a call without more. */
     public static final CallContext PLAIN = new CallContext(0, null, 0, 0);
 
@@ -34,6 +38,16 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
                     "maximum staleness must be between 0 and " + MOST_STALENESS_MILLIS + " ms, not "
                             + maxStalenessMillis);
         }
+        if (onBehalfOf.length() > MAX_ON_BEHALF_OF_LENGTH || onBehalfOf.indexOf(0) >= 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the principal of a change must have at most "
+                    + MAX_ON_BEHALF_OF_LENGTH + " characters and no NUL; this one has " + onBehalfOf.length());
+        }
+    }
+
+    /** Creates a context whose changes are made on nobody else's behalf. */
+    public CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
+            ResponseLimit responseLimit, boolean isRetry) {
+        this(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, "");
     }
 
     /** Creates a context without a response limit. */
@@ -54,36 +68,43 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     /** For {@code who}, and otherwise that of the flow that asks. */
     public static CallContext of(Identity who) {
         return new CallContext(current().asyncLeader, who, current().maxStalenessMillis, current().era,
-                current().actor, current().responseLimit, current().isRetry);
+                current().actor, current().responseLimit, current().isRetry, current().onBehalfOf);
     }
 
     public CallContext withAsyncLeader(long leader) {
         return leader == asyncLeader
                 ? this
-                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry);
+                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf);
     }
 
     public CallContext withMaxStalenessMillis(long millis) {
         return millis == maxStalenessMillis
                 ? this
-                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry);
+                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry, onBehalfOf);
     }
 
     public CallContext withEra(long other) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, other, actor, responseLimit, isRetry);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, other, actor, responseLimit, isRetry,
+                onBehalfOf);
     }
 
     public CallContext withActor(Actor other) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, other, responseLimit, isRetry);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, other, responseLimit, isRetry,
+                onBehalfOf);
     }
 
     public CallContext withResponseLimit(ResponseLimit limit) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry, onBehalfOf);
+    }
+
+    public CallContext withOnBehalfOf(String principal) {
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry,
+                principal);
     }
 
     /** Returns this context, marked as {@linkplain #isRetry a retry}. */
     public CallContext asRetry() {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true, onBehalfOf);
     }
 
     /** Returns the id of the actor, or {@link Principals#NO_ID} without one. */

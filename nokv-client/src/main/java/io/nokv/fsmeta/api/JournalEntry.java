@@ -19,10 +19,18 @@ import org.jspecify.annotations.Nullable;
  * @param before the inode before the transaction; null if it did not exist or is hidden
  * @param after the inode after the transaction; null if it does not exist or is hidden
  * @param details further facts, such as the grantee and privilege of a grant, ordered by name
+ * @param principal the name on whose behalf {@code user} made the change, such as the principal of a bucket's event; empty if there is none
+ * @param sizeDelta the growth of the mount's total size in bytes. Each inode counts in only one change of a transaction. Null if it was not recorded or is
+ *     hidden
+ * @param treeBytes for a rename or deletion, the size of the entry and of everything below it before the transaction; otherwise null, and also if it was
+ *     not recorded or is hidden
+ * @param attempts in a claimed change, the number of its failed attempts so far
+ * @param requeued whether a claimed change was set aside before, so that it arrives out of order
  */
 public record JournalEntry(long id, long version, Kind kind, Cause cause, String user, long inode,
         @Nullable Place place, @Nullable Place oldPlace, @Nullable State before, @Nullable State after,
-        Map<String, String> details) {
+        Map<String, String> details, String principal, @Nullable Long sizeDelta, @Nullable Long treeBytes,
+        int attempts, boolean requeued) {
 
     /** The operation. The names are stored, and are those of the column {@code operation}. */
     public enum Kind {
@@ -72,6 +80,29 @@ public record JournalEntry(long id, long version, Kind kind, Cause cause, String
         details = details.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(details));
     }
 
+    /** Creates a change without a principal and sizes. */
+    public JournalEntry(long id, long version, Kind kind, Cause cause, String user, long inode, @Nullable Place place,
+            @Nullable Place oldPlace, @Nullable State before, @Nullable State after, Map<String, String> details) {
+        this(id, version, kind, cause, user, inode, place, oldPlace, before, after, details, "", null, null, 0, false);
+    }
+
+    public JournalEntry withId(long other) {
+        return new JournalEntry(other, version, kind, cause, user, inode, place, oldPlace, before, after, details,
+                principal, sizeDelta, treeBytes, attempts, requeued);
+    }
+
+    /** Returns this change with a principal and sizes. */
+    public JournalEntry with(String newPrincipal, @Nullable Long newSizeDelta, @Nullable Long newTreeBytes) {
+        return new JournalEntry(id, version, kind, cause, user, inode, place, oldPlace, before, after, details,
+                newPrincipal, newSizeDelta, newTreeBytes, attempts, requeued);
+    }
+
+    /** Returns this change as the result of a claim. */
+    public JournalEntry asClaimed(int failedAttempts, boolean isRequeued) {
+        return new JournalEntry(id, version, kind, cause, user, inode, place, oldPlace, before, after, details,
+                principal, sizeDelta, treeBytes, failedAttempts, isRequeued);
+    }
+
     /** Returns the time of the commit in milliseconds since the Unix epoch. */
     public long timeMillis() {
         return version >>> Identifiers.VERSION_LOGICAL_BITS;
@@ -79,7 +110,8 @@ public record JournalEntry(long id, long version, Kind kind, Cause cause, String
 
     /** Returns an upper estimate of the size of this change in a response. */
     public long approximateBytes() {
-        long bytes = 128 + user.length() + length(path()) + length(oldPath()) + bytesOf(before) + bytesOf(after);
+        long bytes = 128 + user.length() + 3L * principal.length() + length(path()) + length(oldPath())
+                + bytesOf(before) + bytesOf(after);
         for (Map.Entry<String, String> detail : details.entrySet()) {
             bytes += 8 + detail.getKey().length() + 3L * detail.getValue().length();
         }

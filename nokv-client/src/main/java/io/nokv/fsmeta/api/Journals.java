@@ -33,6 +33,24 @@ public interface Journals {
      */
     JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit);
 
+    /**
+     * Creates a consumer that follows a path or has options.
+     *
+     * @param followPath see {@link JournalConsumer#followPath}; it can start with a slash if {@code directory} is the root
+     */
+    default JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
+            String followPath, ConsumerOptions options) {
+        if (followPath.isEmpty() && options.equals(ConsumerOptions.NONE)) {
+            return createConsumer(mount, name, directory, afterVersion, audit);
+        }
+        throw NamespaceException.notImplemented(this, "createConsumer with options");
+    }
+
+    /** Replaces the options of a consumer. A remote client uses SQL instead. */
+    default void alterConsumer(String mount, String name, ConsumerOptions options) {
+        throw NamespaceException.notImplemented(this, "alterConsumer");
+    }
+
     void dropConsumer(String mount, String name);
 
     /** Returns the consumers in the order of their names; none if the mount has no journal. */
@@ -47,4 +65,19 @@ public interface Journals {
 
     /** Ends the leases of the unfinished changes among {@code ids}, and that of {@code reader} if it is the active reader. */
     void release(String mount, String consumer, List<Long> ids, String reader);
+
+    /** Records a failure. It has no effect on a change that is finished, or that the caller no longer has a lease for. */
+    default void fail(String mount, String consumer, ChangeFailure failure) {
+        throw NamespaceException.notImplemented(this, "fail");
+    }
+
+    /** Lets workers claim a set-aside change again, with no failed attempts. A remote client uses SQL instead. */
+    default void requeue(String mount, String consumer, long id) {
+        throw NamespaceException.notImplemented(this, "requeue");
+    }
+
+    /** Deletes a set-aside change. A remote client uses SQL instead. */
+    default void discard(String mount, String consumer, long id) {
+        throw NamespaceException.notImplemented(this, "discard");
+    }
 }

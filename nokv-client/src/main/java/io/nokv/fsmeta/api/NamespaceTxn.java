@@ -82,6 +82,14 @@ public interface NamespaceTxn extends NamespaceView {
         throw NamespaceException.notImplemented(this, "claimChanges");
     }
 
+    /**
+     * Notes why the caller may roll back. A consumer that {@linkplain ConsumerOptions#countsAttempts counts attempts} stores the reason with the changes
+     * that the rollback frees.
+     *
+     * @param isTransient whether the changes are not at fault, as in a conflict. The attempt then does not count
+     */
+    default void noteFailure(String error, boolean isTransient) {}
+
     /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
     default boolean holdsRowLocks() {
         return false;

@@ -1,12 +1,17 @@
 package io.nokv.fsmeta.client;
 
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.ChangeFailure;
 import io.nokv.fsmeta.api.ClaimedChanges;
+import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireJournals;
 import io.nokv.proto.fsmeta.v1.ChangesResponse;
 import io.nokv.proto.fsmeta.v1.ClaimChangesRequest;
@@ -16,7 +21,6 @@ import io.nokv.proto.fsmeta.v1.JournalRequest;
 import io.nokv.proto.fsmeta.v1.JournalResponse;
 import io.nokv.proto.fsmeta.v1.ReleaseChangesRequest;
 import io.nokv.proto.fsmeta.v1.SetJournalRequest;
-import io.nokv.fsmeta.grpc.wire.Rpc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +61,25 @@ final class RemoteJournals implements Journals {
     @Override
     public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion,
             boolean audit) {
-        return WireJournals.consumer(connection.call(Rpc.CREATE_CONSUMER, CreateConsumerRequest.newBuilder()
-                .setMount(mount).setName(name).setDirectory(directory).setAfterVersion(afterVersion).setAudit(audit)
-                .build()));
+        return createConsumer(mount, name, directory, afterVersion, audit, "", ConsumerOptions.NONE);
+    }
+
+    @Override
+    public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
+            String followPath, ConsumerOptions options) {
+        JournalConsumer created = WireJournals.consumer(connection.call(Rpc.CREATE_CONSUMER,
+                CreateConsumerRequest.newBuilder().setMount(mount).setName(name).setDirectory(directory)
+                        .setAfterVersion(afterVersion).setAudit(audit).setFollowPath(followPath)
+                        .setSettings(WireJournals.options(options)).build()));
+        if (!created.options().equals(options) || (created.followPath().isEmpty() && !followPath.matches("/?"))) {
+            dropConsumer(mount, name);
+            throw ignoredByServer("a consumer with options or a path");
+        }
+        return created;
+    }
+
+    private static NamespaceException ignoredByServer(String feature) {
+        return new NamespaceException(Reason.UNSUPPORTED, feature + " requires a server of release 0.5.0 or later");
     }
 
     @Override
@@ -85,5 +105,13 @@ final class RemoteJournals implements Journals {
     public void release(String mount, String consumer, List<Long> ids, String reader) {
         connection.call(Rpc.RELEASE_CHANGES, ReleaseChangesRequest.newBuilder().setMount(mount).setConsumer(consumer)
                 .addAllIds(ids).setReader(reader).build());
+    }
+
+    @Override
+    public void fail(String mount, String consumer, ChangeFailure failure) {
+        if (!connection.call(Rpc.RELEASE_CHANGES, WireJournals.request(mount, consumer, failure))
+                .getFailureRecorded()) {
+            throw ignoredByServer("recording a failure");
+        }
     }
 }

@@ -1,17 +1,21 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.JournalConsumer;
+import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalEntry.Place;
 import io.nokv.fsmeta.api.JournalEntry.State;
-import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.JournalView;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.record.Inodes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * list each directory on it now. A state is visible if the entry was also visible at that end of the transaction. Safe for one thread at a time.
  */
 final class GuardedJournalView implements JournalView {
+    private static final String HIDDEN_ERROR = "the error is hidden, because another user's worker reported it";
+
     private final JournalView all;
     private final Rights rights;
     /** Returns the part of a mount that the user may see, or null for the whole mount. */
@@ -76,7 +82,7 @@ final class GuardedJournalView implements JournalView {
         try (JournalCommits commits = new JournalCommits(all, mount, last, () -> {}, rights.largeCommits())) {
             return changes.stream().map(change -> Objects.requireNonNullElseGet(shown(part, change, commits),
                     () -> new JournalEntry(change.id(), change.version(), change.kind(), JournalEntry.Cause.NONE, "", 0,
-                            null, null, null, null, Map.of())))
+                            null, null, null, null, Map.of()).asClaimed(change.attempts(), change.requeued())))
                     .toList();
         }
     }
@@ -102,9 +108,12 @@ final class GuardedJournalView implements JournalView {
         Place source = e.oldPlace() == null ? place : oldPlace;
         boolean showsBefore = source != null && isVisible(part, moves.directoriesBefore(e, source), e.inode());
         boolean showsAfter = place != null && isVisible(part, moves.directoriesAfter(e, place), e.inode());
+        // The delta can depend on hidden names of the inode, and on hidden changes of the same commit.
+        boolean showsTree = showsBefore && (part.showsWholeTrees() || !Inodes.mayBeDirectory(e.inode()));
         return new JournalEntry(e.id(), e.version(), e.kind(), e.cause(), e.user(), e.inode(), place, oldPlace,
                 showsBefore ? shown(part, e.before()) : null, showsAfter ? shown(part, e.after()) : null,
-                part.showsWholeTrees() ? e.details() : Map.of());
+                part.showsWholeTrees() ? e.details() : Map.of(), e.principal(), null,
+                showsTree ? e.treeBytes() : null, e.attempts(), e.requeued());
     }
 
     private static @Nullable Place shown(SubtreeView part, @Nullable Place place, long inode) {
@@ -152,7 +161,43 @@ final class GuardedJournalView implements JournalView {
     @Override
     public List<JournalConsumer> consumers(String mount) {
         SubtreeView part = parts.apply(mount);
-        return all.consumers(mount).stream().filter(consumer -> isVisible(part, consumer)).toList();
+        return all.consumers(mount).stream().filter(consumer -> isVisible(part, consumer))
+                .map(consumer -> consumer.withFailures(shown(consumer.failures()))).toList();
+    }
+
+    /** An error can quote anything that its reporter could read. */
+    private FailedAttempts shown(FailedAttempts failures) {
+        return rights.isUnrestricted() || failures.error().isEmpty()
+                || failures.error().equals(FailedAttempts.LEASE_EXPIRED)
+                || failures.reporterId() == Principals.id(rights.principal())
+                        ? failures
+                        : new FailedAttempts(failures.count(), HIDDEN_ERROR, Principals.NO_ID);
+    }
+
+    @Override
+    public Rows<SetAsideChange> setAside(String mount, String consumer) {
+        boolean isVisible = definition(mount, consumer) != null;
+        Rows<SetAsideChange> rows = all.setAside(mount, consumer);
+        JournalCommits commits = new JournalCommits(all, mount, Long.MAX_VALUE, () -> {}, rights.largeCommits());
+        return new Rows<>() {
+            @Override
+            public @Nullable SetAsideChange next() {
+                for (SetAsideChange copy = isVisible ? rows.next() : null; copy != null; copy = rows.next()) {
+                    JournalEntry change = shown(parts.apply(mount), copy.change(), commits);
+                    if (change != null) {
+                        return new SetAsideChange(consumer, change, shown(copy.failures()), copy.setAsideAtMillis(),
+                                copy.requeued());
+                    }
+                }
+                return null;
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+                commits.close();
+            }
+        };
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.ChangeFailure;
 import io.nokv.fsmeta.api.ClaimedChanges;
+import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
@@ -62,13 +64,25 @@ record GuardedJournals(LocalNamespace all, Rights rights) implements Journals {
     @Override
     public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion,
             boolean audit) {
+        return createConsumer(mount, name, directory, afterVersion, audit, "", ConsumerOptions.NONE);
+    }
+
+    @Override
+    public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
+            String followPath, ConsumerOptions options) {
         rights.requireRead(mount);
         rights.requireWholeTrees("consuming changes");
         if (audit) {
             rights.requireAdministrator("create a consumer with audit");
         }
         check(view -> new StepRights(rights).requireWrite(view, mount, directory));
-        return all.journals().createConsumer(mount, name, directory, afterVersion, audit);
+        return all.journals().createConsumer(mount, name, directory, afterVersion, audit, followPath, options);
+    }
+
+    @Override
+    public void alterConsumer(String mount, String name, ConsumerOptions options) {
+        requireConsumer(mount, name);
+        all.journals().alterConsumer(mount, name, options);
     }
 
     @Override
@@ -95,5 +109,26 @@ record GuardedJournals(LocalNamespace all, Rights rights) implements Journals {
     public void release(String mount, String consumer, List<Long> ids, String reader) {
         requireConsumer(mount, consumer);
         all.journals().release(mount, consumer, ids, reader);
+    }
+
+    @Override
+    public void fail(String mount, String consumer, ChangeFailure failure) {
+        requireConsumer(mount, consumer);
+        rights.asActor(() -> {
+            all.journals().fail(mount, consumer, failure);
+            return consumer;
+        });
+    }
+
+    @Override
+    public void requeue(String mount, String consumer, long id) {
+        requireConsumer(mount, consumer);
+        all.journals().requeue(mount, consumer, id);
+    }
+
+    @Override
+    public void discard(String mount, String consumer, long id) {
+        requireConsumer(mount, consumer);
+        all.journals().discard(mount, consumer, id);
     }
 }

@@ -157,7 +157,12 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     public List<JournalEntry> claimChanges(String mount, String consumer, int limit) {
         steps.requireConsumer(all, mount, consumer);
         changes(mount);
-        return journals().masked(mount, all.claimChanges(mount, consumer, limit));
+        return journals().masked(mount, rights.asActor(() -> all.claimChanges(mount, consumer, limit)));
+    }
+
+    @Override
+    public void noteFailure(String error, boolean isTransient) {
+        all.noteFailure(error, isTransient);
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.Rebase;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
+import io.nokv.fsmeta.exec.journal.TransactionClaims;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
@@ -31,7 +32,7 @@ import java.util.List;
 
 /** A transaction held by the caller. */
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
-    private record Mark(ChangeSet.Mark changes, int locks, int paths) {}
+    private record Mark(ChangeSet.Mark changes, int locks, int paths, int claims) {}
 
     private static final int MARK_BYTES = 200;
     /** A lock has an entry in the transaction and one in the lock table. */
@@ -60,6 +61,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private boolean prepared;
     /** Null until the first lock request. */
     private TransactionLocks locks;
+    /** Null until the first claim. */
+    private TransactionClaims claims;
     /** 0 unless the caller has named its session. */
     private long session;
     private long commitVersion;
@@ -177,7 +180,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public int mark() {
         return call(() -> {
             reserve(1, 0);
-            marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark()));
+            marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark(),
+                    claims == null ? 0 : claims.mark()));
             return marks.size() - 1;
         });
     }
@@ -186,6 +190,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public void rollbackTo(int mark) {
         call(() -> {
             undo(mark);
+            if (claims != null) {
+                claims.failSince(marks.get(mark).claims);
+            }
             if (locks != null) {
                 locks.releaseSince(marks.get(mark).locks);
             }
@@ -218,12 +225,16 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public void restartAt(int mark) {
         call(() -> {
             undo(mark);
+            if (claims != null) {
+                claims.forgetSince(marks.get(mark).claims);
+            }
             if (locks != null) {
                 locks.restartAt(marks.get(mark).locks);
             }
             try {
                 rebase.toLatest();
             } catch (RuntimeException | Error e) {
+                noteFailure(e);
                 undo(mark);
                 throw e;
             } finally {
@@ -263,10 +274,26 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             }
             ChangeClaim.checkLimit(limit);
             reserve(0, limit);
-            List<JournalEntry> claimed = sources.claims().claimAndFinish(txn, locks, mount, consumer, limit);
+            if (claims == null) {
+                claims = new TransactionClaims(sources.claims());
+            }
+            List<JournalEntry> claimed = claims.claim(txn, locks, mount, consumer, limit);
             changes.requireNotTooLarge();
             return claimed;
         });
+    }
+
+    @Override
+    public void noteFailure(String error, boolean isTransient) {
+        if (claims != null) {
+            claims.noteFailure(error, isTransient);
+        }
+    }
+
+    private void noteFailure(Throwable failure) {
+        if (claims != null) {
+            claims.noteFailure(failure);
+        }
     }
 
     @Override
@@ -335,6 +362,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                 }
                 return null;
             } catch (RuntimeException | Error e) {
+                noteFailure(e);
                 close();
                 throw e;
             }
@@ -372,6 +400,10 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                 }
             } catch (NokvException e) {
                 outcomeUnknown = e.code() == FailureCode.UNKNOWN_OUTCOME;
+                noteFailure(e);
+                throw e;
+            } catch (NamespaceException e) {
+                noteFailure(e);
                 throw e;
             } finally {
                 close();
@@ -390,6 +422,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             super.close();
             txn.close();
             memory.close();
+            if (claims != null && commitVersion == 0) {
+                claims.failSince(0);
+            }
             if (locks != null) {
                 locks.releaseAll(commitVersion);
             }

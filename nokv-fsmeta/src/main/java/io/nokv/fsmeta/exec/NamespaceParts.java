@@ -135,10 +135,11 @@ final class NamespaceParts {
         TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());
         rowLocks = policies.newRowLocks(ports, attempts, mounts);
-        JournalWorker journalWorker = new JournalWorker(runner, ports, expiry, attempts, mounts, journaled, led);
+        JournalWorker journalWorker = new JournalWorker(runner, ports, expiry, attempts, mounts, journaled, led,
+                totals);
         JournalReads journalReads = new JournalReads(runner, ports, counters, mounts, journaled, journalWorker);
         journals = new JournalService.Parts(runner, ports, attempts, mounts, rowLocks, journalWorker, journalReads,
-                new Claims(runner, ports.clock(), journalReads));
+                new Claims(runner, ports.clock(), attempts, journalReads));
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = policies.newChangeFeeds(ports);
         DirectoryCache directories = policies.newDirectoryCache();

@@ -60,7 +60,8 @@ final class JournalCalls {
 
     ConsumerInfo createConsumer(CreateConsumerRequest q) {
         return WireJournals.consumer(namespace.journals().createConsumer(WireRequests.mount(q.getMount()), q.getName(),
-                q.getDirectory() == 0 ? Namespace.ROOT_INODE : q.getDirectory(), q.getAfterVersion(), q.getAudit()));
+                q.getDirectory() == 0 ? Namespace.ROOT_INODE : q.getDirectory(), q.getAfterVersion(), q.getAudit(),
+                q.getFollowPath(), WireJournals.options(q.getSettings())));
     }
 
     ConsumersResponse dropConsumer(DropConsumerRequest q) {
@@ -81,6 +82,10 @@ final class JournalCalls {
     }
 
     ChangesResponse release(ReleaseChangesRequest q) {
+        if (!q.getError().isEmpty() || q.getEffectValue() != 0) {
+            namespace.journals().fail(WireRequests.mount(q.getMount()), q.getConsumer(), WireJournals.failure(q));
+            return ChangesResponse.newBuilder().setFailureRecorded(true).build();
+        }
         namespace.journals().release(WireRequests.mount(q.getMount()), q.getConsumer(), q.getIdsList(), q.getReader());
         return ChangesResponse.getDefaultInstance();
     }

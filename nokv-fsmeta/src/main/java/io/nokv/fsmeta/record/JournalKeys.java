@@ -18,6 +18,8 @@ import java.util.List;
  *                                      'h'                           {@link JournalHead}
  *                                      'm' u64:consumer u64:change   {@link ClaimRecord}; change 0 is the lease of the consumer's reader
  *                                      'p' directory 00 u64:lastId   the names that a page has in the directory with this path
+ *                                      'q' u64:consumer u64:change   {@link ClaimRecord} of a requeued change, until it is finished
+ *                                      's' u64:consumer u64:change   {@link SetAsideRecord}
  *                                      'u' user 00 u64:lastId        empty: the page has a change of this user
  * </pre>
  */
@@ -27,6 +29,8 @@ public record JournalKeys(long mount, long generation) {
     private static final char HEAD = 'h';
     private static final char CLAIM = 'm';
     private static final char PATH = 'p';
+    private static final char REQUEUED = 'q';
+    private static final char SET_ASIDE = 's';
     private static final char USER = 'u';
 
     /** Returns the key of a mount's {@link JournalSettings}. Those of all mounts are adjacent, in the registry. */
@@ -68,7 +72,8 @@ public record JournalKeys(long mount, long generation) {
             case CONSUMER -> ConsumerRecord.decode(value);
             case PAGE -> JournalPage.decode(value);
             case HEAD -> JournalHead.decode(value);
-            case CLAIM -> ClaimRecord.decode(value);
+            case CLAIM, REQUEUED -> ClaimRecord.decode(value);
+            case SET_ASIDE -> SetAsideRecord.decode(value);
             case PATH, USER -> indexedNames(value);
             default -> throw new NokvException(FailureCode.CORRUPTION, "unknown part " + key.part() + " of a journal");
         };
@@ -95,8 +100,17 @@ public record JournalKeys(long mount, long generation) {
         return start().u8(CONSUMER).raw(name.getBytes(StandardCharsets.UTF_8)).toBytes();
     }
 
-    public byte[] claims() {
-        return start().u8(CLAIM).toBytes();
+    /** Returns the prefixes of the rows that belong to consumers. The consumer's id follows each. */
+    public List<byte[]> rowsOfConsumers() {
+        return List.of(start().u8(CLAIM).toBytes(), start().u8(REQUEUED).toBytes(), start().u8(SET_ASIDE).toBytes());
+    }
+
+    public byte[] requeued(long consumer, long change) {
+        return start().u8(REQUEUED).u64(consumer).u64(change).toBytes();
+    }
+
+    public byte[] setAside(long consumer, long change) {
+        return start().u8(SET_ASIDE).u64(consumer).u64(change).toBytes();
     }
 
     public byte[] claim(long consumer, long change) {

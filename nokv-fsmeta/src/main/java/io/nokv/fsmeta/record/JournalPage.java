@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * change = varint:version-previous varint:id-version u8:kind u8:cause u8:parts varint:inode [bytes:user] [place] [place] [state] [state] [details]
+ *          [signed:sizeDelta varint:0 | varint:1+treeBytes] [bytes:principal]; these two parts need data format 5
  * place  = varint:0 | varint:1+shared bytes:rest (of the previous path), then varint:0 (the previous directories) | varint:1+count varint:directory*
  * state  = {@link InodeBody} varint:links signed:version [signed:mtime signed:ctime] [varint:0 | varint:1+count xattr*] [4 x bytes]
  * </pre>
@@ -45,11 +46,14 @@ public final class JournalPage {
     private static final int BEFORE = 8;
     private static final int AFTER = 16;
     private static final int DETAILS = 32;
+    private static final int SIZES = 64;
+    private static final int PRINCIPAL = 128;
 
     private final ByteWriter out = ValueHeader.write(RowKind.JOURNAL);
     /** The last values that were written or read. The next ones are stored relative to them. */
     private long version;
     private String user = "";
+    private String principal = "";
     private byte[] path = Bytes.EMPTY;
     private List<Long> directories = List.of();
 
@@ -63,11 +67,15 @@ public final class JournalPage {
 
     public void add(JournalEntry e) {
         boolean hasUser = !e.user().equals(user);
+        boolean hasPrincipal = !e.principal().equals(principal);
+        Long sizeDelta = e.sizeDelta();
+        Long treeBytes = e.treeBytes();
         out.varint(e.version() - version).varint(e.id() - e.version()).u8(KINDS.indexOf(e.kind()))
                 .u8(CAUSES.indexOf(e.cause()))
                 .u8((hasUser ? USER : 0) | (e.place() == null ? 0 : PLACE) | (e.oldPlace() == null ? 0 : OLD_PLACE)
                         | (e.before() == null ? 0 : BEFORE) | (e.after() == null ? 0 : AFTER)
-                        | (e.details().isEmpty() ? 0 : DETAILS))
+                        | (e.details().isEmpty() ? 0 : DETAILS) | (sizeDelta == null ? 0 : SIZES)
+                        | (hasPrincipal ? PRINCIPAL : 0))
                 .varint(e.inode());
         version = e.version();
         user = e.user();
@@ -84,6 +92,13 @@ public final class JournalPage {
                 write(name);
                 write(value);
             });
+        }
+        if (sizeDelta != null) {
+            out.signedVarint(sizeDelta).varint(treeBytes == null ? 0 : treeBytes + 1);
+        }
+        if (hasPrincipal) {
+            principal = e.principal();
+            write(principal);
         }
     }
 
@@ -161,10 +176,15 @@ public final class JournalPage {
         int parts = in.u8();
         long inode = in.varint();
         user = (parts & USER) == 0 ? user : in.utf8();
-        return new JournalEntry(id, version, kind, cause, user, inode, (parts & PLACE) == 0 ? null : readPlace(in),
+        JournalEntry entry = new JournalEntry(id, version, kind, cause, user, inode,
+                (parts & PLACE) == 0 ? null : readPlace(in),
                 (parts & OLD_PLACE) == 0 ? null : readPlace(in), (parts & BEFORE) == 0 ? null : readState(in, inode),
                 (parts & AFTER) == 0 ? null : readState(in, inode),
                 (parts & DETAILS) == 0 ? Map.of() : readDetails(in));
+        Long sizeDelta = (parts & SIZES) == 0 ? null : in.signedVarint();
+        long tree = sizeDelta == null ? 0 : in.varint();
+        principal = (parts & PRINCIPAL) == 0 ? principal : in.utf8();
+        return entry.with(principal, sizeDelta, tree == 0 ? null : tree - 1);
     }
 
     private Place readPlace(ByteReader in) {

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param mounts the numbers of the mounts whose journals must record the commit
  * @param user the name of the authenticated user; empty if there is none
  * @param settings the written keys of users, quotas, snapshots and views
+ * @param principal the name on whose behalf the user made the commit; empty if there is none. Earlier releases ignore it
  */
-public record JournalMark(List<Long> mounts, String user, List<byte[]> settings) {
+public record JournalMark(List<Long> mounts, String user, List<byte[]> settings, String principal) {
     /** Returns the mark of an annotation, or null if it has none. */
     public static @Nullable JournalMark of(byte[] annotation) {
         ByteReader in = Annotations.journalMark(annotation);
@@ -31,7 +32,7 @@ public record JournalMark(List<Long> mounts, String user, List<byte[]> settings)
         for (int left = in.varint(in.remaining()); left > 0; left--) {
             settings.add(in.bytes());
         }
-        return new JournalMark(mounts, user, settings);
+        return new JournalMark(mounts, user, settings, in.remaining() == 0 ? "" : in.utf8());
     }
 
     /** Returns the annotation of a commit that has only this mark. */
@@ -44,6 +45,9 @@ public record JournalMark(List<Long> mounts, String user, List<byte[]> settings)
         mounts.forEach(out::varint);
         out.bytes(user.getBytes(StandardCharsets.UTF_8)).varint(settings.size());
         settings.forEach(out::bytes);
+        if (!principal.isEmpty()) {
+            out.bytes(principal.getBytes(StandardCharsets.UTF_8));
+        }
         return out.finish();
     }
 }

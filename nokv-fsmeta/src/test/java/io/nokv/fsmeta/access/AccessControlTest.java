@@ -42,7 +42,7 @@ class AccessControlTest {
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
             "readUnsynced",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
-            "withoutTrash", "hasRegions", "storedViews", "sources", "retention", "contents", "columnIndexes", "prepare",
+            "withoutTrash", "noteFailure", "hasRegions", "storedViews", "sources", "retention", "contents", "columnIndexes", "prepare",
             "release",
             "restartAt",
             "journals", "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath", "requireReadAccess");

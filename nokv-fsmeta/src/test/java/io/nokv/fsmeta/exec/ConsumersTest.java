@@ -39,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,41 +96,65 @@ class ConsumersTest {
         int files = Tier.size(80, 2_000);
         Replay.run(ConsumersTest.class, "eachChangeHasExactlyOneResult", entropy -> {
             try (NamespaceUnderTest fs = deployment.open(); ExecutorService threads = Executors.newCachedThreadPool()) {
-                if (deployment == Deployment.SEVERAL_EXECUTORS) {
-                    IntStream.range(0, 3).forEach(i -> fs.node(i).rowLocks().connect(
-                            request -> fs.node(fs.spread.leader(RowLocks.leaderKey())).rowLocks().serve(request)));
-                }
+                connectRowLocks(fs, deployment);
                 long in = consume(fs, 0);
-                // The leader of the row locks grants none in its first two seconds.
-                fs.clock.passMillis(2_000);
                 long out = fs.mkdir(ROOT, "out");
-                AtomicInteger results = new AtomicInteger();
-                AtomicLong names = new AtomicLong();
-                List<Future<?>> workers = new ArrayList<>();
-                for (int i = 0; i < 6; i++) {
-                    Random random = new Random(entropy.nextLong());
-                    workers.add(threads.submit(() -> Await.until("all changes have results", () -> {
-                        // The name of a result is unique, so only the claim can prevent a second one.
-                        Function<JournalEntry, Mutation> result = change -> new Mutation.Create(MOUNT, out,
-                                FileName.of(change.inode() + "-" + names.incrementAndGet()), NewInode.file(0644));
-                        fs.clock.passMillis(20);
-                        results.addAndGet(random.nextBoolean()
-                                ? workInTransaction(fs, random, result)
-                                : workWithLease(fs, random, result));
-                        return results.get() >= files;
-                    })));
-                }
+                long seed = entropy.nextLong();
+                Future<?> workers = threads.submit(() -> {
+                    runWorkers(fs, seed, out, results -> results >= files);
+                    return null;
+                });
                 List<String> inodes = IntStream.range(0, files).mapToObj(i -> "" + fs.file(in, "f" + i)).sorted()
                         .toList();
-                for (Future<?> worker : workers) {
-                    worker.get();
-                }
-                assertEquals(inodes, fs.namespace().readDir(MOUNT, out, null, Namespace.MAX_PAGE, 0).items().stream()
-                        .map(item -> item.name().toString().replaceAll("-.*", "")).sorted().toList());
+                workers.get();
+                assertEquals(inodes, results(fs, out));
                 assertEquals(0, state(fs).position());
                 awaitClaims(fs, 0);
             }
         });
+    }
+
+    static void connectRowLocks(NamespaceUnderTest fs, Deployment deployment) {
+        if (deployment == Deployment.SEVERAL_EXECUTORS) {
+            IntStream.range(0, 3).forEach(i -> fs.node(i).rowLocks()
+                    .connect(request -> fs.node(fs.spread.leader(RowLocks.leaderKey())).rowLocks().serve(request)));
+        }
+    }
+
+    /**
+     * Runs workers that create a file in {@code out} for each change, and often give up.
+     *
+     * @param isDone receives the number of committed results
+     */
+    static void runWorkers(NamespaceUnderTest fs, long seed, long out, IntPredicate isDone) throws Exception {
+        // The leader of the row locks grants none in its first two seconds.
+        fs.clock.passMillis(2_000);
+        AtomicInteger results = new AtomicInteger();
+        AtomicLong names = new AtomicLong();
+        // The name of a result is unique, so only the claim can prevent a second one.
+        Function<JournalEntry, Mutation> result = change -> new Mutation.Create(MOUNT, out,
+                FileName.of(change.inode() + "-" + names.incrementAndGet()), NewInode.file(0644));
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Future<?>> workers = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                Random random = new Random(seed + i);
+                workers.add(threads.submit(() -> Await.until("all changes have results", () -> {
+                    fs.clock.passMillis(20);
+                    return isDone.test(results.addAndGet(random.nextBoolean()
+                            ? workInTransaction(fs, random, result)
+                            : workWithLease(fs, random, result)));
+                })));
+            }
+            for (Future<?> worker : workers) {
+                worker.get();
+            }
+        }
+    }
+
+    /** Returns the inode of each result, in order. */
+    static List<String> results(NamespaceUnderTest fs, long out) {
+        return fs.namespace().readDir(MOUNT, out, null, Namespace.MAX_PAGE, 0).items().stream()
+                .map(item -> item.name().toString().replaceAll("-.*", "")).sorted().toList();
     }
 
     private static int workInTransaction(NamespaceUnderTest fs, Random random,

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.exec.PlainTree.Node;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,11 +25,20 @@ final class JournalReplay {
     private final Map<String, Node> nodes = new TreeMap<>();
     private final long start;
     private long lastId;
+    /** The total size of the mount, from the deltas of the changes. */
+    private long bytes;
 
     JournalReplay(LocalNamespace namespace) {
         start = namespace.readVersion();
         nodes.putAll(PlainTree.read(namespace, Namespace.ROOT_INODE, start).list());
         nodes.forEach((path, node) -> inodes.put(path, node.inode()));
+        bytes = totalBytes(namespace);
+    }
+
+    static long totalBytes(LocalNamespace namespace) {
+        try (NamespaceView view = namespace.view(0)) {
+            return view.du(MOUNT, Namespace.ROOT_INODE, () -> {}).bytes();
+        }
     }
 
     /** Returns all changes that a query selects, page by page. */
@@ -53,6 +63,7 @@ final class JournalReplay {
         Map<String, Node> expected = PlainTree.read(namespace, Namespace.ROOT_INODE, namespace.readVersion()).list();
         assertEquals(expected.keySet(), nodes.keySet());
         expected.forEach((path, node) -> assertEquals(node, nodes.get(path), path));
+        assertEquals(totalBytes(namespace), bytes, "the sum of the size deltas");
     }
 
     private void apply(List<JournalEntry> together) {
@@ -64,6 +75,7 @@ final class JournalReplay {
             if (!change.kind().isOfFiles()) {
                 return;
             }
+            bytes += change.sizeDelta();
             String path = relative(change.path());
             String from = change.oldPath() == null ? path : relative(change.oldPath());
             if (change.kind() == JournalEntry.Kind.CREATE) {

@@ -13,6 +13,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
@@ -192,7 +193,7 @@ class JournalTest {
         return all;
     }
 
-    private static void randomTransaction(NamespaceUnderTest fs, Random random) {
+    static void randomTransaction(NamespaceUnderTest fs, Random random) {
         try (NamespaceTxn txn = fs.namespace().begin()) {
             int mark = txn.mark();
             for (int left = 1 + random.nextInt(8); left > 0; left--) {
@@ -202,13 +203,15 @@ class JournalTest {
                 Entry e = entries.isEmpty() ? null : entries.get(random.nextInt(entries.size()));
                 Mutation mutation = switch (e == null ? 0 : random.nextInt(13)) {
                     case 0, 1, 2 -> new Mutation.Create(MOUNT, directory, name, NewInode.directory(0755));
-                    case 3, 4 -> new Mutation.Create(MOUNT, directory, name, NewInode.file(0644));
+                    case 3, 4 -> new Mutation.Create(MOUNT, directory, name,
+                            new NewInode(FileType.FILE, 0644, 0, 0, random.nextInt(1_000), 0, null, null));
                     case 5, 6, 7 -> new Mutation.Rename(MOUNT, e.parent(), e.name(), MOUNT, directory, name,
                             random.nextInt(3) == 0 ? Mutation.RenameMode.EXCHANGE : Mutation.RenameMode.REPLACE);
                     case 8 -> new Mutation.Link(MOUNT, any(entries, random, false), directory, name);
                     case 9 -> label(e.inode(), new byte[]{(byte) random.nextInt()});
                     case 10 ->
-                        new Mutation.SetAttr(MOUNT, e.inode(), random.nextInt(0777), null, null, null, null, null,
+                        new Mutation.SetAttr(MOUNT, e.inode(), random.nextInt(0777), null, null,
+                                e.attributes().isDirectory() ? null : Long.valueOf(random.nextInt(1_000)), null, null,
                                 null);
                     case 11 -> e.attributes().isDirectory()
                             ? new Mutation.RemoveDir(MOUNT, e.parent(), e.name())

@@ -23,6 +23,7 @@ import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.ClaimedChanges;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.ContentDirPage;
@@ -35,6 +36,7 @@ import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.JournalConsumer;
@@ -141,10 +143,13 @@ class EveryRpcTest {
 
     private static List<Scenario> journalScenarios() {
         JournalInfo journal = new JournalInfo(MOUNT, 1, 2, 3, 4, 5);
-        JournalConsumer consumer = new JournalConsumer(MOUNT, "c", ROOT, 2, true, 3, 4, true);
+        ConsumerOptions options = new ConsumerOptions(5, 6, 7);
+        JournalConsumer consumer = new JournalConsumer(MOUNT, "c", ROOT, 2, true, 3, 4, true, "a/b", options, true, 8,
+                new FailedAttempts(9, "failed", 0));
         List<JournalEntry> changes = List
                 .of(new JournalEntry(2, 1, JournalEntry.Kind.DELETE, JournalEntry.Cause.TRASH, "ann", 9, null, null,
-                        new JournalEntry.State(file(9), null, "s3://b/k", "v", "e", "sum"), null, Map.of("a", "b")));
+                        new JournalEntry.State(file(9), null, "s3://b/k", "v", "e", "sum"), null, Map.of("a", "b"),
+                        "zoë", -1L, 2L, 3, true));
         JournalQuery query = new JournalQuery(1, 2, 3, 4, null, "ann", true);
         ChangeClaim claim = new ChangeClaim(1, 2, 3, "relay");
         return List.of(
@@ -152,8 +157,9 @@ class EveryRpcTest {
                 scenario(Rpc.GET_JOURNAL, call("find", MOUNT), journal, c -> c.journals().find(MOUNT)),
                 scenario(Rpc.READ_CHANGES, call("read", MOUNT, query, 5), changes,
                         c -> c.journals().read(MOUNT, query, 5)),
-                scenario(Rpc.CREATE_CONSUMER, call("createConsumer", MOUNT, "c", ROOT, 2L, true), consumer,
-                        c -> c.journals().createConsumer(MOUNT, "c", ROOT, 2, true)),
+                scenario(Rpc.CREATE_CONSUMER, call("createConsumer", MOUNT, "c", ROOT, 2L, true, "a/b", options),
+                        consumer,
+                        c -> c.journals().createConsumer(MOUNT, "c", ROOT, 2, true, "a/b", options)),
                 scenario(Rpc.LIST_CONSUMERS, call("consumers", MOUNT), List.of(consumer),
                         c -> c.journals().consumers(MOUNT)),
                 scenario(Rpc.CLAIM_CHANGES, call("claim", MOUNT, "c", claim), new ClaimedChanges(changes, "other"),

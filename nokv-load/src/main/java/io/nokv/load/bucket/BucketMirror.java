@@ -3,6 +3,7 @@ package io.nokv.load.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.TreePage;
@@ -30,11 +31,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +109,8 @@ public final class BucketMirror implements Mirror, TreeSource {
                 closeListing();
             }
         }
-        batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(KEYS_PER_STEP)).forEach(this::refresh);
+        batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(KEYS_PER_STEP))
+                .forEach(keys -> refresh(keys, batch.principals()));
         Map<String, Entry> moved = edits.find(batch.moves().stream().map(Hints.Move::to).toList());
         Map<String, Boolean> others = new HashMap<>(batch.paths());
         for (Hints.Move move : batch.moves()) {
@@ -120,8 +126,12 @@ public final class BucketMirror implements Mirror, TreeSource {
         }
     }
 
-    /** Asks the bucket for each key, and writes or deletes its entry. */
     private void refresh(List<String> keys) {
+        refresh(keys, Map.of());
+    }
+
+    /** Asks the bucket for each key, and writes or deletes its entry on behalf of the principal of its event. */
+    private void refresh(List<String> keys, Map<Hints.Deed, String> principals) {
         List<Optional<BucketListing.Item>> found = Tasks.map(keys, ObjectEntries.REQUESTS,
                 key -> Optional.ofNullable(objects.s3().find(address(key))));
         Set<String> absent = new HashSet<>();
@@ -139,9 +149,21 @@ public final class BucketMirror implements Mirror, TreeSource {
         files.entrySet()
                 .removeIf(file -> !absent.contains(file.getKey()) || file.getValue().attributes().isDirectory());
         files.keySet().forEach(path -> emptied.add(BytePaths.parent(path)));
-        edits.remove(files);
-        write(found.stream().flatMap(Optional::stream).toList());
+        byPrincipal(files.keySet(), path -> principals.get(new Hints.Deed(path, true)),
+                paths -> edits.remove(paths.stream().collect(Collectors.toMap(path -> path, files::get))));
+        byPrincipal(found.stream().flatMap(Optional::stream).toList(),
+                item -> principals.get(new Hints.Deed(BytePaths.of(objects.relativeKey(item)), false)), this::write);
         removeEmptied();
+    }
+
+    /** Applies the items of each principal separately, because a transaction has only one. */
+    private static <T> void byPrincipal(Collection<T> items, Function<T, @Nullable String> principalOf,
+            Consumer<List<T>> apply) {
+        items.stream().collect(Collectors.groupingBy(item -> Objects.requireNonNullElse(principalOf.apply(item), "")))
+                .forEach((principal, own) -> CallContext.current().withOnBehalfOf(principal).call(() -> {
+                    apply.accept(own);
+                    return own;
+                }));
     }
 
     private S3Address address(String key) {

@@ -4,14 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.load.follow.Hints;
 import io.nokv.load.tree.BytePaths;
 import java.io.IOException;
 import java.net.URLDecoder;
+import java.util.regex.Pattern;
 
 /** Turns the event notifications of a bucket into hints. It reads S3's own format, also inside a message of SNS, and that of EventBridge. Thread-safe. */
 public record S3Events(S3Address source, Hints hints) {
     private static final ObjectMapper JSON = new ObjectMapper();
+    /** The types of events, as S3 and EventBridge name them. */
+    private static final Pattern DELETION = Pattern.compile("ObjectRemoved|LifecycleExpiration|Object Deleted");
+    private static final Pattern WRITE = Pattern.compile("Object ?(Created|Tag)");
 
     public S3Events {
         source = source.asFolder();
@@ -35,9 +40,10 @@ public record S3Events(S3Address source, Hints hints) {
                 event = JSON.readTree(event.path("Message").asText());
             }
             for (JsonNode record : event.path("Records")) {
-                add(record.path("s3"), URLDecoder.decode(keyOf(record.path("s3")), UTF_8));
+                add(record.path("s3"), URLDecoder.decode(keyOf(record.path("s3")), UTF_8),
+                        record.path("eventName").asText(), record.at("/userIdentity/principalId").asText(""));
             }
-            addEitherForm(event.path("detail"));
+            addEitherForm(event.path("detail"), event.path("detail-type").asText());
             return event.isMissingNode() || event.path("Records").isArray() || event.has("detail")
                     || event.path("Event").asText().equals("s3:TestEvent");
         } catch (IOException | IllegalArgumentException _) {
@@ -50,19 +56,29 @@ public record S3Events(S3Address source, Hints hints) {
     }
 
     /** A key from EventBridge may or may not be URL-encoded. A hint for the wrong form costs only a request. */
-    private void addEitherForm(JsonNode change) {
-        add(change, keyOf(change));
+    private void addEitherForm(JsonNode change, String type) {
+        String principal = change.path("requester").asText("");
+        add(change, keyOf(change), type, principal);
         try {
-            add(change, URLDecoder.decode(keyOf(change), UTF_8));
+            add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);
         } catch (IllegalArgumentException _) {
             // The key has a percent sign that starts no escape, so it is not encoded.
         }
     }
 
-    private void add(JsonNode change, String key) {
+    private void add(JsonNode change, String key, String type, String principal) {
         if (change.at("/bucket/name").asText().equals(source.bucket()) && key.startsWith(source.key())
                 && key.length() > source.key().length()) {
-            hints.add(BytePaths.of(key.substring(source.key().length()).getBytes(UTF_8)), false);
+            String path = BytePaths.of(key.substring(source.key().length()).getBytes(UTF_8));
+            boolean isDeletion = DELETION.matcher(type).find();
+            if (isDeletion || WRITE.matcher(type).find()) {
+                // A name that cannot be stored is left out, so that it cannot fail the change.
+                boolean isStorable = principal.length() <= CallContext.MAX_ON_BEHALF_OF_LENGTH
+                        && principal.indexOf(0) < 0;
+                hints.add(new Hints.Deed(path, isDeletion), isStorable ? principal : "");
+            } else {
+                hints.add(path, false);
+            }
         }
     }
 }

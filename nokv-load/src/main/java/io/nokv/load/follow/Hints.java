@@ -31,12 +31,17 @@ public final class Hints {
      *
      * @param paths for each, whether everything below it may have changed too
      * @param since the time of the oldest hint
+     * @param principals who caused the last event of each kind, if it said so
      */
-    public record Batch(List<Move> moves, Map<String, Boolean> paths, long since) {}
+    public record Batch(List<Move> moves, Map<String, Boolean> paths, long since, Map<Deed, String> principals) {}
+
+    /** The deletion or the write of a path. They are kept apart, because an event can arrive after the opposite change has happened. */
+    public record Deed(String path, boolean isDeletion) {}
 
     private final long maxBytes;
     private List<Move> moves = new ArrayList<>();
     private Map<String, Boolean> paths = new HashMap<>();
+    private Map<Deed, String> principals = new HashMap<>();
     private long since = NEVER;
     private long bytes;
     private boolean isLost;
@@ -66,6 +71,15 @@ public final class Hints {
     public void add(String path, boolean isTree) {
         lastEventAtMillis = System.currentTimeMillis();
         add(path, isTree, now());
+    }
+
+    /** Adds the path of an event that names who caused it. */
+    public synchronized void add(Deed deed, String principal) {
+        if (isOpen) {
+            String earlier = principals.put(deed, principal);
+            bytes += principal.length() + (earlier == null ? HINT_BYTES : -earlier.length());
+        }
+        add(deed.path, false);
     }
 
     /** Adds a path that must be looked at because of a change at the time {@code cause}. */
@@ -166,7 +180,8 @@ public final class Hints {
     }
 
     synchronized Batch take() {
-        Batch batch = new Batch(moves, paths, since);
+        Batch batch = new Batch(moves, paths, since, principals);
+        principals = new HashMap<>();
         moves = new ArrayList<>();
         paths = new HashMap<>();
         since = NEVER;

@@ -32,15 +32,16 @@ import org.jspecify.annotations.Nullable;
  * The state that all threads of one {@link TreeWriter} share.
  *
  * @param nowNs the value of times that an entry does not give
+ * @param onBehalfOf that of the creating thread's {@link CallContext}, for the other threads
  */
 record WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters,
-        SharedInodes shared, long nowNs) {
+        SharedInodes shared, long nowNs, String onBehalfOf) {
     /** The client sends concurrent calls in one message. */
     private static final int CONCURRENT_LOOKUPS = 64;
 
     WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters) {
         this(namespace, mount, options, source, counters, new SharedInodes(source.comparesCtime()),
-                Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS));
+                Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS), CallContext.current().onBehalfOf());
     }
 
     /** Creates a planner for one thread. Each of its batches is a transaction. */
@@ -59,7 +60,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         CallContext context = options.token() == 0
                 ? CallContext.current()
                 : CallContext.current().withEra(options.token());
-        List<MutationResult> results = context
+        List<MutationResult> results = (onBehalfOf.isEmpty() ? context : context.withOnBehalfOf(onBehalfOf))
                 .call(() -> TreeWriter.RETRIES.call(namespace, target -> target.transact(steps, null)));
         counters.transactions.increment();
         return results;

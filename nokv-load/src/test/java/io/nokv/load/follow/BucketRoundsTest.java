@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
@@ -99,6 +100,31 @@ class BucketRoundsTest {
         hints.end();
         Await.until("the follower has ended", () -> !rounds.next());
         assertEquals(List.copyOf(objects.keySet()), keys());
+    }
+
+    @Test
+    void theJournalNamesThePrincipalOfAnEvent() {
+        namespace.journals().set(MOUNT, 0, 0);
+        S3Events events = new S3Events(new S3Address("b", ""), hints);
+        String record = "{'Records': [{'eventName': '%s', 'userIdentity': {'principalId': '%s'},"
+                + " 's3': {'bucket': {'name': 'b'}, 'object': {'key': '%s'}}}]}";
+        objects.remove("a/old");
+        objects.putAll(Map.of("a/new", 1L, "a/bridged", 2L, "a/again", 3L));
+        for (String message : List.of(record.formatted("s3:ObjectRemoved:Delete", "AWS:ada", "a/old"),
+                record.formatted("ObjectCreated:Put", "zoë", "a/new"),
+                // Somebody has written this object again, and that event is late.
+                record.formatted("ObjectRemoved:Delete", "AWS:ada", "a/again"),
+                "{'detail-type': 'Object Created', 'detail': {'requester': '123456789012', 'bucket': {'name': 'b'},"
+                        + " 'object': {'key': 'a/bridged'}}}")) {
+            assertTrue(events.accept(message.replace('\'', '"').getBytes(UTF_8)));
+        }
+        assertEqualAtTheEnd();
+        assertEquals(
+                List.of("CREATE /a/again ", "CREATE /a/bridged 123456789012", "CREATE /a/new zoë",
+                        "DELETE /a/old AWS:ada"),
+                namespace.journals().read(MOUNT, JournalQuery.ALL.withPathPrefix(BytePaths.bytes("/a/")), 100).stream()
+                        .map(change -> change.kind() + " " + BytePaths.of(change.path()) + " " + change.principal())
+                        .sorted().toList());
     }
 
     @Test

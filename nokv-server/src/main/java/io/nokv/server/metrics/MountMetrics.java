@@ -77,6 +77,12 @@ public final class MountMetrics {
         addConsumers(out, "nokv_consumer_expired",
                 "1 if the journal has lost a change that a consumer has not finished.",
                 consumers, names, consumer -> consumer.expired() ? 1 : 0);
+        addConsumers(out, "nokv_consumer_set_aside", "Number of changes that a consumer has set aside.", consumers,
+                names, JournalConsumer::setAside);
+        addConsumers(out, "nokv_consumer_directory_gone", "1 if the directory that a consumer follows is gone.",
+                consumers, names, consumer -> consumer.directoryGone() ? 1 : 0);
+        addConsumers(out, "nokv_consumer_failing", "1 if the last attempt of a consumer's oldest change has failed.",
+                consumers, names, consumer -> consumer.failures().error().isEmpty() ? 0 : 1);
         return out.toString();
     }
 

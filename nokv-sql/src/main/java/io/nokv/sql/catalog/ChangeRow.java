@@ -1,6 +1,7 @@
 package io.nokv.sql.catalog;
 
 import io.nokv.fsmeta.api.JournalEntry;
+import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.sql.type.Datum;
 import java.util.HashMap;
 import java.util.List;
@@ -11,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The source of a row of {@link NamespaceTable#CHANGES}.
  *
+ * @param setAside the copy that holds the change, in the table {@code set_aside_changes}; otherwise null
  * @param toObject makes a {@code jsonb} object of strings
  * @param toAttributes makes the {@code jsonb} object of extended attributes
  * @param toArray makes a {@code text[]}
  */
-public record ChangeRow(JournalEntry change, Function<Map<String, @Nullable String>, Datum> toObject,
+public record ChangeRow(JournalEntry change, @Nullable SetAsideChange setAside,
+        Function<Map<String, @Nullable String>, Datum> toObject,
         Function<Map<String, @Nullable String>, Datum> toAttributes, Function<List<String>, Datum> toArray) {
     @Nullable
     Datum changedFields() {

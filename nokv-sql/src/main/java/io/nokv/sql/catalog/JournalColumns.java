@@ -5,21 +5,26 @@ import static io.nokv.sql.catalog.TableColumn.integer;
 import static io.nokv.sql.catalog.TableColumn.text;
 import static io.nokv.sql.catalog.TableColumn.timestamp;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.JournalConsumer;
-import io.nokv.fsmeta.api.JournalEntry.State;
 import io.nokv.fsmeta.api.JournalEntry;
+import io.nokv.fsmeta.api.JournalEntry.State;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.sql.api.Column;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
 
-/** The columns of the tables {@code changes}, {@code journals} and {@code consumers}. */
+/** The columns of the tables {@code changes}, {@code journals}, {@code consumers} and {@code set_aside_changes}. */
 final class JournalColumns {
     private static final int NAME_LENGTH = 63;
 
@@ -66,10 +71,42 @@ final class JournalColumns {
         columns.addAll(state("old_", " before the transaction", JournalEntry::before));
         columns.add(json("details", "Further facts, such as the grantee of a grant",
                 (_, row) -> ((ChangeRow) row).details()));
-        columns.add(TableColumn.of("changed_fields", Column.Type.TEXT_ARRAY, 0, 0, true)
-                .described("Fields that differ between the two states", (_, row) -> ((ChangeRow) row).changedFields())
-                .asSystem());
+        Stream.of(TableColumn.of("changed_fields", Column.Type.TEXT_ARRAY, 0, 0, true)
+                .described("Fields that differ between the two states", (_, row) -> ((ChangeRow) row).changedFields()),
+                bigint("size_delta", "Growth of the mount's total size in bytes", ofChange(JournalEntry::sizeDelta)),
+                bigint("tree_bytes", "Size of a renamed or deleted entry with everything below it",
+                        ofChange(JournalEntry::treeBytes)),
+                text("principal", CallContext.MAX_ON_BEHALF_OF_LENGTH, "Who made the change in the source",
+                        ofChange(e -> unlessEmpty(e.principal()))))
+                .map(column -> column.asNullable().asSystem()).forEach(columns::add);
         return columns;
+    }
+
+    /** Returns the columns of CLAIM_CHANGES. */
+    static List<TableColumn> claimed() {
+        return NamespaceTable.concat(changes(), List.of(
+                integer("attempts", "Number of failed attempts so far", ofChange(JournalEntry::attempts)).asSystem(),
+                TableColumn.of("requeued", Column.Type.BOOLEAN, 0, 0, false)
+                        .described("Whether the change was set aside before", ofChange(JournalEntry::requeued))
+                        .asSystem()));
+    }
+
+    static List<TableColumn> setAside() {
+        List<TableColumn> ofChange = changes();
+        return NamespaceTable.concat(List.of(EntryColumns.mount(),
+                text("consumer", NAME_LENGTH, "Consumer name", ofCopy(SetAsideChange::consumer)), ofChange.get(1),
+                text("state", 16, "SET_ASIDE, or REQUEUED until a worker has finished the change",
+                        ofCopy(copy -> copy.requeued() ? "REQUEUED" : "SET_ASIDE")),
+                integer("attempts", "Number of failed attempts", ofCopy(copy -> copy.failures().count())),
+                text("last_error", FailedAttempts.MAX_ERROR_LENGTH, "Reason of the last failure",
+                        ofCopy(copy -> copy.failures().error())),
+                timestamp("set_aside_at", "Time when the change was set aside",
+                        ofCopy(SetAsideChange::setAsideAtMillis))),
+                ofChange.subList(2, ofChange.size()));
+    }
+
+    private static TableColumn.Reader ofCopy(Function<SetAsideChange, Object> value) {
+        return (_, row) -> value.apply(Objects.requireNonNull(((ChangeRow) row).setAside()));
     }
 
     private static @Nullable State either(JournalEntry change) {
@@ -139,7 +176,27 @@ final class JournalColumns {
                         ofConsumer(c -> c.position() == 0 ? null : c.position())).asNullable(),
                 bigint("lag_ms", "Age of the oldest unfinished change; 0 if all are finished",
                         ofConsumer(JournalConsumer::lagMillis)),
-                text("state", 16, "ACTIVE, or EXPIRED if the journal has lost an unfinished change",
-                        ofConsumer(c -> c.expired() ? "EXPIRED" : "ACTIVE")));
+                text("state", 16, "ACTIVE, DIRECTORY_GONE, or EXPIRED if the journal has lost an unfinished change",
+                        ofConsumer(c -> c.expired() ? "EXPIRED" : c.directoryGone() ? "DIRECTORY_GONE" : "ACTIVE")),
+                text("follow_path", EntryColumns.PATH_LENGTH, "Followed path, relative to the directory",
+                        ofConsumer(JournalColumns::followPath)).asNullable().asSystem(),
+                integer("max_attempts", "Failed attempts after which a change is set aside; 0 for no limit",
+                        ofConsumer(c -> c.options().maxAttempts())).asSystem(),
+                bigint("retry_delay_ms", "Pause after the first failed attempt",
+                        ofConsumer(c -> c.options().retryDelayMillis())).asSystem(),
+                bigint("quiet_ms", "Time for which a file must be unchanged before its changes can be claimed",
+                        ofConsumer(c -> c.options().quietMillis())).asSystem(),
+                bigint("set_aside", "Number of changes that are set aside and not requeued",
+                        ofConsumer(JournalConsumer::setAside)).asSystem(),
+                integer("attempts", "Failed attempts of the oldest unfinished change",
+                        ofConsumer(c -> c.failures().count())).asSystem(),
+                text("last_error", FailedAttempts.MAX_ERROR_LENGTH, "Reason of that change's last failure",
+                        ofConsumer(c -> unlessEmpty(c.failures().error()))).asNullable().asSystem());
+    }
+
+    private static @Nullable String followPath(JournalConsumer consumer) {
+        return consumer.followPath().isEmpty()
+                ? null
+                : (consumer.directory() == Namespace.ROOT_INODE ? "/" : "") + consumer.followPath();
     }
 }

@@ -197,7 +197,10 @@ public enum NamespaceTable {
     CONSUMERS(2, 16, "Named readers of the journal and their progress", JournalColumns.consumers()),
 
     /** Source rows: {@link SourceRow}. */
-    SOURCES(2, 10, "Directories that follow a bucket or a file tree", SourceRow.columns());
+    SOURCES(2, 10, "Directories that follow a bucket or a file tree", SourceRow.columns()),
+
+    /** Source rows: {@link ChangeRow}. */
+    SET_ASIDE_CHANGES(3, 100, "Changes that a consumer has set aside after failures", JournalColumns.setAside());
 
     private final int keyColumns;
     private final double estimatedRows;
@@ -229,7 +232,7 @@ public enum NamespaceTable {
     /** Whether a change of a row takes effect by itself and at once, outside of transactions. */
     public boolean changesAtOnce() {
         return this == MOUNTS || this == QUOTAS || this == OWNER_QUOTAS || this == SESSIONS || this == JOURNALS
-                || this == CONSUMERS;
+                || this == CONSUMERS || this == SET_ASIDE_CHANGES;
     }
 
     /** Returns whether a stored view can have the name of this table, and then hides it. Earlier releases let views take these names. */

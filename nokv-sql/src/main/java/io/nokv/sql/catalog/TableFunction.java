@@ -192,7 +192,7 @@ public enum TableFunction {
     CLAIM_CHANGES("CLAIM_CHANGES(consumer [, max_changes])",
             "Claims the oldest free changes of a consumer. The commit finishes them, and a rollback frees them", true,
             List.of(Parameter.text("consumer"), Parameter.number("max_changes")),
-            List.of(List.of("consumer", "max_changes")), List.of("max_changes"), NamespaceTable.CHANGES.columns()),
+            List.of(List.of("consumer", "max_changes")), List.of("max_changes"), JournalColumns.claimed()),
 
     /** Source rows: {@link UserRow}. */
     USERS("USERS()",

@@ -1,5 +1,6 @@
 package io.nokv.sql.change;
 
+import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -9,7 +10,7 @@ import io.nokv.sql.parse.Change;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of the rows of {@code journals} and {@code consumers}. Each method returns null, or the message for an inserted row whose key exists. */
+/** The changes of the rows of {@code journals}, {@code consumers} and {@code set_aside_changes}. A result is null, or the message for an inserted row whose key exists. */
 record JournalChanges(Change change, ChangeRows rows, Journals journals, String defaultMount) {
     @Nullable
     String journal(Object[] row) {
@@ -30,15 +31,16 @@ record JournalChanges(Change change, ChangeRows rows, Journals journals, String 
         return null;
     }
 
-    /** Returns a given number, 0 for NULL or DEFAULT, and {@code otherwise} if the statement omits the column. */
+    /** Returns a given limit, or {@code otherwise} if the statement omits the column. A NULL must not shorten the retention to its default. */
     private long limit(Object[] row, String column, long otherwise) {
-        if (!(rows.given(row, column) instanceof Number value)) {
-            return rows.gives(column) ? 0 : otherwise;
+        Long value = rows.givenLong(row, column);
+        if (value == null) {
+            return otherwise;
         }
-        if (value.longValue() <= 0) {
+        if (value <= 0) {
             throw SqlState.INVALID_PARAMETER.failure(column + " must be positive, not " + value);
         }
-        return value.longValue();
+        return value;
     }
 
     @Nullable
@@ -47,18 +49,47 @@ record JournalChanges(Change change, ChangeRows rows, Journals journals, String 
             journals.dropConsumer((String) rows.known(row, "mount"), (String) rows.known(row, "name"));
             return null;
         }
+        if (change.verb() == Change.Verb.UPDATE) {
+            journals.alterConsumer((String) rows.known(row, "mount"), (String) rows.known(row, "name"), options(row));
+            return null;
+        }
         // A NULL from INODE_OF or from a subquery must not widen the consumer or skip changes.
         long directory = Objects.requireNonNullElse(rows.givenLong(row, "directory"), Namespace.ROOT_INODE);
         long afterVersion = Objects.requireNonNullElse(rows.givenLong(row, "after_version"), 0L);
         try {
             journals.createConsumer(rows.givenMount(row, defaultMount), (String) rows.required(row, "name"), directory,
-                    afterVersion, Boolean.TRUE.equals(rows.given(row, "audit")));
+                    afterVersion, Boolean.TRUE.equals(rows.given(row, "audit")),
+                    Objects.requireNonNullElse((String) rows.givenNotNull(row, "follow_path"), ""), options(row));
             return null;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.ALREADY_EXISTS) {
                 throw e;
             }
             return e.getMessage();
+        }
+    }
+
+    private ConsumerOptions options(Object[] row) {
+        return new ConsumerOptions((int) option(row, "max_attempts"), option(row, "retry_delay_ms"),
+                option(row, "quiet_ms"));
+    }
+
+    private long option(Object[] row, String column) {
+        Long value = rows.givenLong(row, column);
+        return value != null ? value : change.verb() == Change.Verb.UPDATE ? rows.knownLong(row, column) : 0;
+    }
+
+    void setAside(Object[] row) {
+        String mount = (String) rows.known(row, "mount");
+        String consumer = (String) rows.known(row, "consumer");
+        if (change.verb() == Change.Verb.DELETE) {
+            journals.discard(mount, consumer, rows.knownLong(row, "id"));
+        } else if ("REQUEUED".equals(rows.required(row, "state"))) {
+            journals.requeue(mount, consumer, rows.knownLong(row, "id"));
+        } else {
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "the state of a set-aside change can only be set to 'REQUEUED', not to '" + rows.given(row, "state")
+                            + "'");
         }
     }
 }

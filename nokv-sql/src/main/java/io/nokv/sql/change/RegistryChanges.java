@@ -41,6 +41,8 @@ final class RegistryChanges {
                 case MOUNTS -> mount(row);
                 case QUOTAS, OWNER_QUOTAS -> quota(row);
                 case JOURNALS, CONSUMERS -> ofJournal(row);
+                case SET_ASIDE_CHANGES ->
+                    new JournalChanges(change, rows, namespace.journals(), defaultMount).setAside(row);
                 case CHANGES -> throw new AssertionError(change.table());
                 case SESSIONS ->
                     namespace.destroySession((String) rows.known(row, "mount"), rows.knownLong(row, "session"));

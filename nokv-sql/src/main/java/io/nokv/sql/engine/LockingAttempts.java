@@ -5,9 +5,11 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.lock.WriteLocks;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -17,6 +19,8 @@ import java.util.function.Function;
 final class LockingAttempts {
     /** SKIP LOCKED looks at changed rows again at most this many times. After that they count as locked. */
     private static final int MAX_REREADS = 3;
+    /** The beginnings of the SQLSTATEs for which claimed changes are not at fault: conflicts, deadlocks, lock timeouts and outages of the server. */
+    private static final List<String> TRANSIENT_STATES = List.of("40", "55P03", "08", "53000", "53100", "57P", "58");
 
     private final SessionContext context;
     private final Clock clock;
@@ -42,6 +46,17 @@ final class LockingAttempts {
      * @param mark the start of the statement in the transaction
      */
     SqlResult run(Run run, NamespaceTxn txn, int mark, Function<Run, SqlResult> attempt) {
+        try {
+            return runUntilSettled(run, txn, mark, attempt);
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            SqlFailure failure = SqlErrors.of(e);
+            txn.noteFailure(failure.sqlState() + ": " + failure.getMessage(),
+                    TRANSIENT_STATES.stream().anyMatch(failure.sqlState()::startsWith));
+            throw e;
+        }
+    }
+
+    private SqlResult runUntilSettled(Run run, NamespaceTxn txn, int mark, Function<Run, SqlResult> attempt) {
         context.advisoryLocks.restartStatement();
         if (!run.plan().locks()
                 && !run.plan().hasPart(part -> part.change() != null && WriteLocks.areNeeded(part.change()))) {
@@ -72,6 +87,7 @@ final class LockingAttempts {
             }
             if (locks.restart() == StatementLocks.Restart.RELEASING_LOCKS) {
                 rereads++;
+                txn.noteFailure("the statement starts again", true);
                 txn.rollbackTo(mark);
             }
             txn.restartAt(mark);

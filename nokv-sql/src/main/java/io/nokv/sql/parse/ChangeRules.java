@@ -12,6 +12,7 @@ import org.apache.calcite.sql.SqlNode;
 final class ChangeRules {
     private static final Set<String> ATTRIBUTES = Set.of("size", "mode", "uid", "gid", "atime", "mtime", "ctime",
             "atime_ns", "mtime_ns", "ctime_ns");
+    private static final Set<String> CONSUMER_OPTIONS = Set.of("max_attempts", "retry_delay_ms", "quiet_ms");
 
     /** The tables whose UPDATE may consist only of read-only columns with their present values. */
     static final Set<NamespaceTable> OF_INODES = Set.of(NamespaceTable.FILES, NamespaceTable.ENTRIES,
@@ -27,7 +28,9 @@ final class ChangeRules {
             case FILES -> List.of("mount", "parent", "name", "inode", "type", "path");
             case INODES, CONTENTS, EXTENTS -> List.of("mount", "inode");
             case XATTRS -> List.of("mount", "inode", "name");
-            case INDEXES, CONSUMERS -> List.of("mount", "name");
+            case INDEXES -> List.of("mount", "name");
+            case CONSUMERS -> List.of("mount", "name", "max_attempts", "retry_delay_ms", "quiet_ms");
+            case SET_ASIDE_CHANGES -> List.of("mount", "consumer", "id");
             case CHANGES -> List.of("mount", "id");
             case JOURNALS -> List.of("mount", "retention_ms", "max_bytes");
             case QUOTAS -> List.of("mount", "scope", "limit_bytes", "limit_inodes");
@@ -60,9 +63,11 @@ final class ChangeRules {
             case MOUNTS -> column.name().equals("mount");
             case DENTRIES, XATTRS -> true;
             case JOURNALS -> Set.of("mount", "retention_ms", "max_bytes").contains(column.name());
-            case CONSUMERS -> Set.of("mount", "name", "directory", "after_version", "audit").contains(column.name());
-            case CHANGES -> throw SqlState.NOT_PERMITTED
-                    .failure("cannot insert into table changes; the server records its rows", target);
+            case CONSUMERS -> CONSUMER_OPTIONS.contains(column.name())
+                    || Set.of("mount", "name", "directory", "after_version", "audit", "follow_path")
+                            .contains(column.name());
+            case CHANGES, SET_ASIDE_CHANGES -> throw SqlState.NOT_PERMITTED
+                    .failure("cannot insert into table " + table.tableName() + "; the server records its rows", target);
             case ENTRIES -> ATTRIBUTES.contains(column.name())
                     || Set.of("mount", "parent", "name", "name_bytes", "inode", "type").contains(column.name());
             case FILES -> ATTRIBUTES.contains(column.name())
@@ -106,7 +111,9 @@ final class ChangeRules {
             case QUOTAS, OWNER_QUOTAS -> Set.of("limit_bytes", "limit_inodes").contains(column.name());
             case XATTRS -> Set.of("value", "text").contains(column.name());
             case JOURNALS -> Set.of("retention_ms", "max_bytes").contains(column.name());
-            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, CHANGES, CONSUMERS, CONTENTS,
+            case CONSUMERS -> CONSUMER_OPTIONS.contains(column.name());
+            case SET_ASIDE_CHANGES -> column.name().equals("state");
+            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, CHANGES, CONTENTS,
                     EXTENTS ->
                 false;
         };

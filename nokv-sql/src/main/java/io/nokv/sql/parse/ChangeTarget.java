@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
@@ -263,7 +264,10 @@ final class ChangeTarget {
         String text = temporary != null ? temporary.defaults().get(column.name()) : switch (column.name()) {
             case "mount" -> "CURRENT_CATALOG";
             case "scope", "directory" -> Long.toString(Namespace.ROOT_INODE);
-            case "after_version" -> "0";
+            case "after_version", "max_attempts", "retry_delay_ms", "quiet_ms" -> "0";
+            case "retention_ms" -> Long.toString(JournalInfo.DEFAULT_RETENTION_MILLIS);
+            case "max_bytes" -> Long.toString(JournalInfo.DEFAULT_MAX_BYTES);
+            case "follow_path" -> "''";
             default -> null;
         };
         return text == null ? SqlLiteral.createNull(position) : relations.expression(text);

@@ -199,7 +199,8 @@ final class Relations {
             case INODES -> new Access("r", "rw", "rw");
             case SESSIONS -> new Access("r", "rd", "rd");
             case MOUNTS, QUOTAS, OWNER_QUOTAS, JOURNALS -> new Access("r", "r", all);
-            case CONSUMERS -> new Access("r", all.replace("w", ""), all.replace("w", ""));
+            case CONSUMERS -> new Access("r", all, all);
+            case SET_ASIDE_CHANGES -> new Access("r", "rwd", "rwd");
             default -> Access.READ_ONLY;
         };
     }

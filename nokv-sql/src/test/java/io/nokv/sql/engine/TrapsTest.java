@@ -333,7 +333,7 @@ final class TrapsTest {
                 List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents", "indexes",
                         "quotas",
                         "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "changes",
-                        "journals", "consumers", "sources", "nodes", "regions",
+                        "journals", "consumers", "sources", "set_aside_changes", "nodes", "regions",
                         "stores", "root_events", "transaction_locks"),
                 catalog.tables().stream().map(SqlCatalog.Table::name).toList());
         for (SqlCatalog.Table table : catalog.tables()) {

@@ -72,6 +72,9 @@ public final class RelayCommand implements Callable<Integer> {
     @Option(names = "--timeout", paramLabel = "TIME", converter = Millis.class, description = "How long a delivery may take. Another relay takes over after three times this long. Default: 10s.")
     private long timeoutMillis = 10_000;
 
+    @Option(names = "--skip-after", paramLabel = "N", description = "Sets a change aside once the receiver has rejected it N times, and continues with the next. Default: never skip.")
+    private @Nullable Integer skipAfter;
+
     @Option(names = "--once", description = "Exits when no change is left.")
     private boolean once;
 
@@ -92,6 +95,7 @@ public final class RelayCommand implements Callable<Integer> {
                 "--batch must be between 1 and " + ChangeClaim.MAX_CHANGES);
         require(timeoutMillis >= MIN_TIMEOUT_MILLIS && timeoutMillis <= MAX_TIMEOUT_MILLIS,
                 "--timeout must be between 1s and 1h");
+        require(skipAfter == null || skipAfter >= 1, "--skip-after must be at least 1");
         require(webhook == null || brokers == null, "specify either --webhook or --kafka, not both");
         require(webhook != null || tokenFile == null, "--webhook-token-file needs --webhook");
         require((brokers == null) == (topic == null), "specify --kafka and --topic together");
@@ -100,7 +104,8 @@ public final class RelayCommand implements Callable<Integer> {
         Duration timeout = Duration.ofMillis(timeoutMillis);
         try (Sink sink = openSink(timeout);
                 NamespaceClient namespace = NamespaceClient.connect(client.connect(CALL_DEADLINE))) {
-            run(new Relay(namespace, new Relay.Options(mount, consumer, batch, timeout, once), sink,
+            run(new Relay(namespace,
+                    new Relay.Options(mount, consumer, batch, timeout, once, skipAfter == null ? 0 : skipAfter), sink,
                     state -> terminal.err().println("nokv relay: " + state)));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

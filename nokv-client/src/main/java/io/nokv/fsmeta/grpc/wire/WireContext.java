@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.proto.fsmeta.v1.CallerIdentity;
 import io.nokv.proto.fsmeta.v1.PipelineCall;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
@@ -33,17 +34,21 @@ public final class WireContext {
 
     private static final Metadata.Key<String> RETRY = Metadata.Key.of("nokv-retry", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<byte[]> ON_BEHALF_OF = Metadata.Key.of("nokv-on-behalf-of-bin",
+            Metadata.BINARY_BYTE_MARSHALLER);
+
     private WireContext() {}
 
     public static CallContext of(PipelineCall call) {
         if (call.getAsyncLeader() == 0 && !call.hasIdentity() && call.getMaxStalenessMs() == 0 && call.getEra() == 0
-                && call.getPrincipal().isEmpty() && !call.getRetry()) {
+                && call.getPrincipal().isEmpty() && !call.getRetry() && call.getOnBehalfOf().isEmpty()) {
             return CallContext.PLAIN;
         }
         CallerIdentity who = call.getIdentity();
         return new CallContext(call.getAsyncLeader(), call.hasIdentity()
                 ? new Identity(who.getUid(), who.getGid(), new HashSet<>(who.getGroupsList()), who.getUmask())
-                : null, call.getMaxStalenessMs(), call.getEra(), actor(call.getPrincipal()), null, call.getRetry());
+                : null, call.getMaxStalenessMs(), call.getEra(), actor(call.getPrincipal()), null, call.getRetry(),
+                call.getOnBehalfOf());
     }
 
     private static Actor actor(String principal) {
@@ -55,7 +60,8 @@ public final class WireContext {
             return call;
         }
         PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader()).setEra(context.era())
-                .setMaxStalenessMs(context.maxStalenessMillis()).setRetry(context.isRetry());
+                .setMaxStalenessMs(context.maxStalenessMillis()).setRetry(context.isRetry())
+                .setOnBehalfOf(context.onBehalfOf());
         Identity who = context.identity();
         if (who != null) {
             out.setIdentity(CallerIdentity.newBuilder().setUid(who.uid()).setGid(who.gid()).setUmask(who.umask())
@@ -75,8 +81,10 @@ public final class WireContext {
         long leader = read(headers, ASYNC_LEADER, Long::valueOf, 0L, "a number");
         Identity who = read(headers, IDENTITY, WireContext::identity, null, "at least three numbers");
         long staleness = read(headers, MAX_STALENESS, Long::valueOf, 0L, "a number");
+        byte[] onBehalfOf = headers.get(ON_BEHALF_OF);
         return new CallContext(leader, who, staleness, read(headers, ERA, Long::valueOf, 0L, "a number"),
-                actor(headers.get(PRINCIPAL)), null, read(headers, RETRY, Long::valueOf, 0L, "a number") != 0);
+                actor(headers.get(PRINCIPAL)), null, read(headers, RETRY, Long::valueOf, 0L, "a number") != 0,
+                onBehalfOf == null ? "" : new String(onBehalfOf, StandardCharsets.UTF_8));
     }
 
     private static <T> T read(Metadata headers, Metadata.Key<String> key, Function<String, T> parser, T absent,
@@ -105,6 +113,9 @@ public final class WireContext {
         }
         if (context.actor() != null) {
             headers.put(PRINCIPAL, context.actor().principal());
+        }
+        if (!context.onBehalfOf().isEmpty()) {
+            headers.put(ON_BEHALF_OF, context.onBehalfOf().getBytes(StandardCharsets.UTF_8));
         }
         if (context.isRetry()) {
             headers.put(RETRY, "1");

@@ -1,18 +1,26 @@
 package io.nokv.fsmeta.grpc.wire;
 
 import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.ChangeFailure;
+import io.nokv.fsmeta.api.ConsumerOptions;
+import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.FinishChanges;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.proto.fsmeta.v1.ChangeInfo;
 import io.nokv.proto.fsmeta.v1.ChangedInode;
 import io.nokv.proto.fsmeta.v1.ChangesResponse;
 import io.nokv.proto.fsmeta.v1.ConsumerInfo;
+import io.nokv.proto.fsmeta.v1.ConsumerSettings;
 import io.nokv.proto.fsmeta.v1.FinishChangesRequest;
 import io.nokv.proto.fsmeta.v1.JournalResponse;
 import io.nokv.proto.fsmeta.v1.ReadChangesRequest;
+import io.nokv.proto.fsmeta.v1.ReleaseChangesRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +47,44 @@ public final class WireJournals {
     public static ConsumerInfo consumer(JournalConsumer c) {
         return ConsumerInfo.newBuilder().setMount(c.mount()).setName(c.name()).setDirectory(c.directory())
                 .setAfterVersion(c.afterVersion()).setAudit(c.audit()).setPosition(c.position())
-                .setLagMs(c.lagMillis()).setExpired(c.expired()).build();
+                .setLagMs(c.lagMillis()).setExpired(c.expired()).setFollowPath(c.followPath())
+                .setSettings(options(c.options())).setDirectoryGone(c.directoryGone()).setSetAside(c.setAside())
+                .setAttempts(c.failures().count()).setLastError(c.failures().error()).build();
     }
 
     public static JournalConsumer consumer(ConsumerInfo c) {
         return new JournalConsumer(c.getMount(), c.getName(), c.getDirectory(), c.getAfterVersion(), c.getAudit(),
-                c.getPosition(), c.getLagMs(), c.getExpired());
+                c.getPosition(), c.getLagMs(), c.getExpired(), c.getFollowPath(), options(c.getSettings()),
+                c.getDirectoryGone(), c.getSetAside(),
+                new FailedAttempts(c.getAttempts(), c.getLastError(), Principals.NO_ID));
+    }
+
+    public static ConsumerSettings options(ConsumerOptions options) {
+        return ConsumerSettings.newBuilder().setMaxAttempts(options.maxAttempts())
+                .setRetryDelayMs(options.retryDelayMillis()).setQuietMs(options.quietMillis()).build();
+    }
+
+    public static ConsumerOptions options(ConsumerSettings settings) {
+        return new ConsumerOptions(settings.getMaxAttempts(), settings.getRetryDelayMs(), settings.getQuietMs());
+    }
+
+    public static ReleaseChangesRequest request(String mount, String consumer, ChangeFailure failure) {
+        return ReleaseChangesRequest.newBuilder().setMount(mount).setConsumer(consumer).addAllIds(failure.ids())
+                .setReader(failure.reader()).setError(failure.error()).setEffect(switch (failure.effect()) {
+                    case REPORT -> ReleaseChangesRequest.Effect.EFFECT_REPORT;
+                    case COUNT -> ReleaseChangesRequest.Effect.EFFECT_COUNT;
+                    case SET_ASIDE -> ReleaseChangesRequest.Effect.EFFECT_SET_ASIDE;
+                }).build();
+    }
+
+    public static ChangeFailure failure(ReleaseChangesRequest q) {
+        return new ChangeFailure(q.getIdsList(), q.getReader(), q.getError(), switch (q.getEffect()) {
+            case EFFECT_REPORT -> ChangeFailure.Effect.REPORT;
+            case EFFECT_COUNT -> ChangeFailure.Effect.COUNT;
+            case EFFECT_SET_ASIDE -> ChangeFailure.Effect.SET_ASIDE;
+            case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "unknown effect " + q.getEffectValue() + " of a failure");
+        });
     }
 
     public static ReadChangesRequest request(String mount, JournalQuery query, int limit) {
@@ -84,7 +124,14 @@ public final class WireJournals {
         ChangeInfo.Builder out = ChangeInfo.newBuilder().setId(e.id()).setVersion(e.version())
                 .setOperation(e.kind().name()).setCause(e.cause() == JournalEntry.Cause.NONE ? "" : e.cause().name())
                 .setUser(e.user()).setInode(e.inode()).setPath(bytes(e.path())).setOldPath(bytes(e.oldPath()))
-                .putAllDetails(e.details());
+                .putAllDetails(e.details()).setPrincipal(e.principal()).setAttempts(e.attempts())
+                .setRequeued(e.requeued());
+        if (e.sizeDelta() != null) {
+            out.setSizeDelta(e.sizeDelta());
+        }
+        if (e.treeBytes() != null) {
+            out.setTreeBytes(e.treeBytes());
+        }
         if (e.before() != null) {
             out.setBefore(state(e.before()));
         }
@@ -99,7 +146,9 @@ public final class WireJournals {
                 named(JournalEntry.Kind.values(), c.getOperation(), JournalEntry.Kind.UNKNOWN),
                 named(JournalEntry.Cause.values(), c.getCause(), JournalEntry.Cause.NONE), c.getUser(), c.getInode(),
                 place(c.getPath()), place(c.getOldPath()), c.hasBefore() ? state(c.getBefore()) : null,
-                c.hasAfter() ? state(c.getAfter()) : null, c.getDetailsMap());
+                c.hasAfter() ? state(c.getAfter()) : null, c.getDetailsMap(), c.getPrincipal(),
+                c.hasSizeDelta() ? c.getSizeDelta() : null, c.hasTreeBytes() ? c.getTreeBytes() : null, c.getAttempts(),
+                c.getRequeued());
     }
 
     private static <E extends Enum<E>> E named(E[] all, String name, E otherwise) {

@@ -73,6 +73,7 @@ public final class ChangeSet {
     /** The user who commits, and the version of the settings from which the annotation was made. */
     private @Nullable Actor actor;
     private long annotatedAt;
+    private String onBehalfOf = "";
     /** Null until a path is resolved. */
     private PathDependencies paths;
     /** The keys that do not count towards the limit on one transaction, because they can be spilled. */
@@ -465,6 +466,7 @@ public final class ChangeSet {
     /** Commits, with the events for the watchers. */
     public CommitOutcome commit() {
         actor = CallContext.current().actor();
+        onBehalfOf = CallContext.current().onBehalfOf();
         annotate();
         anchors.prepareCommit();
         if (paths != null) {
@@ -553,7 +555,9 @@ public final class ChangeSet {
                 recorded.add(m.mount);
             }
         }
-        return recorded.isEmpty() ? null : new JournalMark(recorded, JournaledMounts.nameOf(actor), List.of());
+        return recorded.isEmpty()
+                ? null
+                : new JournalMark(recorded, JournaledMounts.nameOf(actor), List.of(), onBehalfOf);
     }
 
     /** Returns a version that shows the latest settings of the changed mounts. */

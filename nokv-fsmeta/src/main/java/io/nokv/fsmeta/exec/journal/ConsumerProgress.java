@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that a consumer's record does not show as finished, in the order of their ids, each with its claim. Workers write only claims. The leader
- * of the mount folds the finished ones into the record, so that a claim never passes over more than the last moment's work. Not thread-safe.
+ * of the mount folds the finished ones into the record, so that a claim never passes over more than the last moment's work. A set-aside change counts as
+ * finished here, and is read from its copy once it is requeued. Not thread-safe.
  */
 final class ConsumerProgress implements AutoCloseable {
     /** The limit on the unfinished changes that the frontier can pass. */
@@ -34,6 +35,17 @@ final class ConsumerProgress implements AutoCloseable {
         boolean isFinished() {
             return claim != null && claim.isFinished();
         }
+
+        /** Returns the claim, or the state of a change that nobody has claimed. */
+        ClaimRecord state() {
+            return claim == null ? ClaimRecord.RELEASED : claim;
+        }
+
+        /** Returns the change as a worker receives it. */
+        JournalEntry claimed() {
+            int attempts = state().failures().count();
+            return attempts == 0 ? change : change.asClaimed(attempts, change.requeued());
+        }
     }
 
     private final StoredJournal journal;
@@ -47,6 +59,9 @@ final class ConsumerProgress implements AutoCloseable {
     private final Iterator<View.Versioned> openClaims;
     /** The id of the last change that was read after the frontier, whether or not the consumer receives it. */
     private long scanned;
+    /** The claims of the requeued changes. Null before the first one is read. */
+    private View.@Nullable Rows requeued;
+    private boolean hasMoreRequeued;
 
     ConsumerProgress(StoredJournal journal, ConsumerRecord consumer) {
         this.journal = journal;
@@ -55,6 +70,7 @@ final class ConsumerProgress implements AutoCloseable {
         this.openClaims = claimsOf(journal, consumer, consumer.open()).iterator();
         this.lookup = new ChangeLookup(journal);
         this.scanned = consumer.frontier();
+        this.hasMoreRequeued = consumer.setAside().hasRequeued();
     }
 
     static List<View.Versioned> claimsOf(StoredJournal journal, ConsumerRecord consumer, List<Long> changes) {
@@ -63,6 +79,32 @@ final class ConsumerProgress implements AutoCloseable {
                 : journal.view()
                         .multiGetVersioned(
                                 changes.stream().map(id -> journal.keys().claim(consumer.id(), id)).toList());
+    }
+
+    /** Returns the next requeued change, and after the last one continues as {@link #next} does. */
+    @Nullable
+    Item nextWithRequeued(Predicate<ClaimRecord> skips) {
+        Item item = nextRequeued(skips);
+        return item != null ? item : next(skips);
+    }
+
+    /** Returns the next requeued change, or null at the end. */
+    @Nullable
+    Item nextRequeued(Predicate<ClaimRecord> skips) {
+        JournalKeys keys = journal.keys();
+        while (hasMoreRequeued) {
+            if (requeued == null) {
+                requeued = journal.view().scan(keys.requeued(consumer.id(), 0),
+                        keys.requeued(consumer.id(), Long.MAX_VALUE), false);
+            }
+            hasMoreRequeued = requeued.next();
+            ClaimRecord claim = hasMoreRequeued ? ClaimRecord.decode(requeued.value()) : null;
+            if (claim != null && !skips.test(claim)) {
+                JournalEntry change = SetAsideChanges.copyOf(journal, consumer, JournalKeys.idOf(requeued.key()));
+                return new Item(change.asClaimed(0, true), claim, requeued.version());
+            }
+        }
+        return null;
     }
 
     /**
@@ -153,14 +195,16 @@ final class ConsumerProgress implements AutoCloseable {
         }
         if (frontier != before.frontier() || !finished.isEmpty()) {
             finished.forEach(id -> txn.delete(journal.keys().claim(before.id(), id)));
-            txn.put(journal.keys().consumer(name), new ConsumerRecord(before.id(), before.directory(),
-                    before.afterVersion(), before.audit(), frontier, open).encode());
+            txn.put(journal.keys().consumer(name), before.withProgress(frontier, open).encode());
         }
         return isCut;
     }
 
     @Override
     public void close() {
+        if (requeued != null) {
+            requeued.close();
+        }
         if (scan != null) {
             scan.close();
         }

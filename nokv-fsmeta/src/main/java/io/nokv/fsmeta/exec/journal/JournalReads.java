@@ -3,16 +3,22 @@ package io.nokv.fsmeta.exec.journal;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.FailedAttempts;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.JournalView;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.fsmeta.exec.mount.JournaledMounts;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.record.ClaimRecord;
 import io.nokv.fsmeta.record.ConsumerRecord;
@@ -26,6 +32,7 @@ import io.nokv.fsmeta.watch.JournalMark;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,7 +158,21 @@ public final class JournalReads {
                 return translated(() -> {
                     StoredJournal journal = find(runner.latest(), mount);
                     ConsumerRecord record = journal == null ? null : journal.consumer(consumer);
-                    return record == null ? null : describe(mount, consumer, record, 0, 0, false);
+                    return record == null
+                            ? null
+                            : described(mount, consumer, record, 0, 0, false, false, FailedAttempts.NONE);
+                });
+            }
+
+            @Override
+            public Rows<SetAsideChange> setAside(String mount, String consumer) {
+                return translated(() -> {
+                    StoredJournal journal = find(runner.latest(), mount);
+                    ConsumerRecord record = journal == null ? null : journal.consumer(consumer);
+                    return journal == null || record == null
+                            ? noRows()
+                            : retaining(journal,
+                                    () -> SetAsideChanges.scan(new OpenConsumer(journal, consumer, record)));
                 });
             }
         };
@@ -179,15 +200,31 @@ public final class JournalReads {
         if (query.requiresComplete() && !isComplete) {
             throw incomplete(journal, query.afterVersion());
         }
+        return retaining(journal, () -> new JournalScan(journal, new JournalQuery(query.afterId(), query.lastId(),
+                query.afterVersion(), Math.min(last, head.version()), query.pathPrefix(), query.user(), false), tick,
+                counters.journalRowsRead::add));
+    }
+
+    private static <T> Rows<T> noRows() {
+        return new Rows<>() {
+            @Override
+            public @Nullable T next() {
+                return null;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** Opens a scan, and keeps the journal's version readable until it is closed. */
+    private <T> Rows<T> retaining(StoredJournal journal, Supplier<Rows<T>> open) {
         History.Retention hold = runner.history().retain(journal.view().version(), "journal query");
         try {
-            JournalScan scan = new JournalScan(journal, new JournalQuery(query.afterId(), query.lastId(),
-                    query.afterVersion(), Math.min(last, head.version()), query.pathPrefix(), query.user(), false),
-                    tick,
-                    counters.journalRowsRead::add);
+            Rows<T> scan = open.get();
             return new Rows<>() {
                 @Override
-                public @Nullable JournalEntry next() {
+                public @Nullable T next() {
                     return translated(scan::next);
                 }
 
@@ -212,11 +249,8 @@ public final class JournalReads {
 
     private List<JournalConsumer> describeAll(StoredJournal journal, long version) {
         long stalled = stalledMillis(journal, Math.min(version, journal.view().version()));
-        return journal.consumers().entrySet().stream().map(each -> {
-            JournalConsumer state = describe(journal, each.getKey(), each.getValue());
-            return describe(journal.mountName(), each.getKey(), each.getValue(), state.position(),
-                    Math.max(state.lagMillis(), stalled), state.expired());
-        }).toList();
+        return journal.consumers().entrySet().stream()
+                .map(each -> describe(journal, each.getKey(), each.getValue(), stalled)).toList();
     }
 
     /** Returns the age of the oldest commit up to {@code last} that a stalled journal lacks, or 0. Any consumer may be waiting for that commit. */
@@ -247,27 +281,53 @@ public final class JournalReads {
         return mark != null && mark.mounts().contains(journal.keys().mount());
     }
 
-    JournalConsumer describe(StoredJournal journal, String name, ConsumerRecord consumer) {
+    /** @param minLagMillis the lag of the journal itself */
+    JournalConsumer describe(StoredJournal journal, String name, ConsumerRecord consumer, long minLagMillis) {
         long position = consumer.lowestUnfinished();
         long since = position;
         boolean expired = journal.hasOvertaken(consumer);
+        FailedAttempts failures = FailedAttempts.NONE;
         if (!expired) {
             try (ConsumerProgress progress = new ConsumerProgress(journal, consumer)) {
+                ConsumerProgress.Item requeued = progress.nextRequeued(_ -> false);
                 ConsumerProgress.Item first = progress.next(ClaimRecord::isFinished);
                 position = first == null ? 0 : first.change().id();
                 since = first == null ? 0 : first.change().version();
                 expired = first != null && first.change().kind() == JournalEntry.Kind.GAP;
+                failures = Stream.of(requeued, first).filter(Objects::nonNull).map(item -> item.state().failures())
+                        .filter(each -> !each.error().isEmpty()).findFirst().orElse(failures);
             }
         }
-        long lag = since == 0 ? 0 : Math.max(0, ports.clock().wallMillis() - (since >>> TxnRunner.LOGICAL_BITS));
-        return describe(journal.mountName(), name, consumer, position, lag, expired);
+        long lag = since == 0 ? 0 : ports.clock().wallMillis() - (since >>> TxnRunner.LOGICAL_BITS);
+        return described(journal.mountName(), name, consumer, position, Math.max(lag, minLagMillis), expired,
+                isDirectoryGone(journal.reads(), consumer), failures);
     }
 
-    static JournalConsumer describe(String mount, String name, ConsumerRecord consumer, long position, long lagMillis,
-            boolean expired) {
+    private static boolean isDirectoryGone(NamespaceReads reads, ConsumerRecord consumer) {
+        long directory = consumer.directory();
+        if (directory != Namespace.ROOT_INODE
+                && (reads.inode(directory) == null || reads.rootOf(directory) != Namespace.ROOT_INODE)) {
+            return true;
+        }
+        byte[] path = consumer.path();
+        for (int start = 0, end = 0; start < path.length; start = ++end) {
+            while (end < path.length && path[end] != '/') {
+                end++;
+            }
+            NamespaceReads.Found entry = reads.dentry(directory, FileName.ofRange(path, start, end));
+            if (entry == null || !entry.isDirectory()) {
+                return true;
+            }
+            directory = entry.inode();
+        }
+        return false;
+    }
+
+    private static JournalConsumer described(String mount, String name, ConsumerRecord consumer, long position,
+            long lagMillis, boolean expired, boolean directoryGone, FailedAttempts failures) {
         return new JournalConsumer(mount, name, consumer.directory(), consumer.afterVersion(), consumer.audit(),
-                position,
-                lagMillis, expired);
+                position, lagMillis, expired, NameEscapes.escape(consumer.path()), consumer.options(), directoryGone,
+                consumer.setAside().changes(), failures);
     }
 
     private static <T extends @Nullable Object> T translated(Supplier<T> action) {

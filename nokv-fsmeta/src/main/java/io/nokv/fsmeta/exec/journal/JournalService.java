@@ -1,10 +1,15 @@
 package io.nokv.fsmeta.exec.journal;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.ChangeFailure;
 import io.nokv.fsmeta.api.ClaimedChanges;
+import io.nokv.fsmeta.api.ConsumerOptions;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
@@ -33,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +47,7 @@ public final class JournalService implements Journals {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}");
     private static final long MAX_RETENTION_MILLIS = 100 * 366 * 24 * 3_600_000L;
     private static final int MAX_READER_BYTES = 255;
+    private static final int MAX_PATH_BYTES = 4_096;
     private static final long POLL_NANOS = 50_000_000;
 
     /** The parts of the namespace that the service uses. */
@@ -136,6 +143,12 @@ public final class JournalService implements Journals {
     @Override
     public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion,
             boolean audit) {
+        return createConsumer(mount, name, directory, afterVersion, audit, "", ConsumerOptions.NONE);
+    }
+
+    @Override
+    public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
+            String followPath, ConsumerOptions options) {
         if (!isValidName(name)) {
             throw new NamespaceException(Reason.INVALID_NAME,
                     "invalid consumer name " + Bytes.show(name.getBytes(StandardCharsets.UTF_8))
@@ -146,15 +159,59 @@ public final class JournalService implements Journals {
                     "a consumer with audit must be on the root directory, not on directory " + directory);
         }
         requireBetween("the version after which a consumer starts", afterVersion, 0, Long.MAX_VALUE);
+        byte[] path = parsePath(followPath, directory);
         return changing.pass(() -> {
+            check(options);
+            if (path.length > 0) {
+                runner.requireFormat(5, "a consumer that follows a path");
+            }
             ConsumerRecord created = parts.attempts
-                    .run(txn -> insertConsumer(txn, mount, name, directory, afterVersion, audit)).value();
-            return reads.describe(reads.require(runner.latest(), mount), name, created);
+                    .run(txn -> insertConsumer(txn, mount, name, directory, afterVersion, audit, path, options))
+                    .value();
+            return reads.describe(reads.require(runner.latest(), mount), name, created, 0);
+        });
+    }
+
+    /** Returns the bytes of a followed path, without slashes at its ends. */
+    private static byte[] parsePath(String path, long directory) {
+        if (path.isEmpty() || (path.equals("/") && directory == Namespace.ROOT_INODE)) {
+            return Bytes.EMPTY;
+        }
+        if (path.startsWith("/") && directory != Namespace.ROOT_INODE) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the followed path is relative to directory "
+                    + directory + ", so it cannot start with a slash");
+        }
+        ByteWriter out = new ByteWriter(64);
+        for (String name : path.replaceAll("^/|/$", "").split("/", -1)) {
+            (out.size() == 0 ? out : out.u8('/')).raw(FileName.ofEscaped(name).bytes());
+            requireBetween("the length of a followed path", out.size(), 1, MAX_PATH_BYTES);
+        }
+        return out.toBytes();
+    }
+
+    private void check(ConsumerOptions options) {
+        requireBetween("the attempts of a change", options.maxAttempts(), 0, ConsumerOptions.MAX_ATTEMPTS);
+        requireBetween("the retry delay in milliseconds", options.retryDelayMillis(), 0, ConsumerOptions.MAX_MILLIS);
+        requireBetween("the quiet time in milliseconds", options.quietMillis(), 0, ConsumerOptions.MAX_MILLIS);
+        if (!options.equals(ConsumerOptions.NONE)) {
+            runner.requireFormat(5, "a consumer with attempts, a retry delay or a quiet time");
+        }
+    }
+
+    @Override
+    public void alterConsumer(String mount, String name, ConsumerOptions options) {
+        changing.pass(() -> {
+            check(options);
+            return parts.attempts.run(txn -> {
+                OpenConsumer at = claims.open(txn, mount, name);
+                txn.put(at.journal().keys().consumer(name), at.consumer().with(options).encode());
+                return name;
+            });
         });
     }
 
     private ConsumerRecord insertConsumer(Txn txn, String mount, String name, long directory, long afterVersion,
-            boolean audit) {
+            boolean audit, byte[] path, ConsumerOptions options) {
         StoredJournal journal = reads.require(txn, mount);
         parts.mounts.reads(txn, mount).requireDirectory(directory);
         Map<String, ConsumerRecord> existing = journal.consumers();
@@ -178,7 +235,7 @@ public final class JournalService implements Journals {
         }
         ConsumerRecord consumer = new ConsumerRecord((parts.ports.entropy().nextLong() >>> 1) | 1, directory, after,
                 audit,
-                Math.max(after, head.trimmedId()), List.of());
+                Math.max(after, head.trimmedId()), List.of(), path, options, ConsumerRecord.SetAside.NONE);
         txn.addsData();
         txn.insert(journal.keys().consumer(name), consumer.encode());
         return consumer;
@@ -212,21 +269,28 @@ public final class JournalService implements Journals {
             do {
                 parts.ports.scheduler().pause(Math.clamp(end - clock.monotonicNanos(), 1, POLL_NANOS));
             } while (clock.monotonicNanos() - end < 0 && reading.pass(() -> claims
-                    .oldest(claims.open(runner.latest(), mount, consumer), 1, claim.reader().isEmpty()).isEmpty()));
+                    .oldest(claims.openLatest(mount, consumer), 1, claim.reader().isEmpty()).isEmpty()));
         }
     }
 
     private ClaimedChanges lease(String mount, String consumer, ChangeClaim claim) {
+        Claims.Claimed claimed = leaseOnce(mount, consumer, claim);
+        if (claimed.items().isEmpty() && claimed.hasFreed()) {
+            claimed = leaseOnce(mount, consumer, claim);
+        }
+        return new ClaimedChanges(claimed.changes(), claimed.items().isEmpty()
+                ? claims.openLatest(mount, consumer).activeReader(parts.ports.clock().wallMillis())
+                : "");
+    }
+
+    private Claims.Claimed leaseOnce(String mount, String consumer, ChangeClaim claim) {
         List<TransactionLocks> held = new ArrayList<>();
         try {
             return parts.attempts.run(txn -> {
                 held.forEach(locks -> locks.releaseAll(0));
                 held.add(parts.rowLocks.begin(txn, 0));
-                List<JournalEntry> changes = claims.claim(txn, held.getLast(), mount, consumer, claim.limit(),
-                        new ClaimRecord(parts.ports.clock().wallMillis() + claim.leaseMillis(), ""),
-                        JournalView.PAGE_BYTES);
-                return new ClaimedChanges(changes,
-                        changes.isEmpty() ? claims.activeReader(claims.open(txn, mount, consumer)) : "");
+                return claims.claim(txn, held.getLast(), mount, consumer, new ClaimBatch.Request(claim.limit(),
+                        parts.ports.clock().wallMillis() + claim.leaseMillis(), JournalView.PAGE_BYTES, false));
             }).value();
         } finally {
             held.forEach(locks -> locks.releaseAll(0));
@@ -235,21 +299,21 @@ public final class JournalService implements Journals {
 
     private ClaimedChanges readAlone(String mount, String consumer, ChangeClaim claim) {
         Attempts.Done<String> other = parts.attempts.run(txn -> {
-            Claims.Opened at = claims.open(txn, mount, consumer);
-            String active = claims.activeReader(at);
+            OpenConsumer at = claims.open(txn, mount, consumer);
+            String active = at.activeReader(parts.ports.clock().wallMillis());
             if (!active.isEmpty() && !active.equals(claim.reader())) {
                 return active;
             }
-            txn.put(at.key(0),
+            txn.put(at.readerKey(),
                     new ClaimRecord(parts.ports.clock().wallMillis() + claim.leaseMillis(), claim.reader()).encode());
             return "";
         });
         if (!other.value().isEmpty()) {
             return new ClaimedChanges(List.of(), other.value());
         }
-        List<JournalEntry> changes = claims.oldest(claims.open(runner.latest(), mount, consumer), claim.limit(), false);
+        List<JournalEntry> changes = claims.oldest(claims.openLatest(mount, consumer), claim.limit(), false);
         if (changes.isEmpty() && reads.await(mount, other.version(), JournalReads.SHORT_WAIT_NANOS, () -> {}) != null) {
-            changes = claims.oldest(claims.open(runner.latest(), mount, consumer), claim.limit(), false);
+            changes = claims.oldest(claims.openLatest(mount, consumer), claim.limit(), false);
         }
         return new ClaimedChanges(changes, "");
     }
@@ -258,6 +322,34 @@ public final class JournalService implements Journals {
     public void release(String mount, String consumer, List<Long> ids, String reader) {
         changing.pass(() -> parts.attempts.run(txn -> {
             claims.release(txn, mount, consumer, ids, reader);
+            return consumer;
+        }));
+    }
+
+    @Override
+    public void fail(String mount, String consumer, ChangeFailure failure) {
+        changing.pass(() -> {
+            runner.requireFormat(5, "recording the failure of a change");
+            return parts.attempts.run(txn -> {
+                claims.fail(txn, mount, consumer, failure, CallContext.current().actorId());
+                return consumer;
+            });
+        });
+    }
+
+    @Override
+    public void requeue(String mount, String consumer, long id) {
+        changeSetAside(mount, consumer, changes -> changes.requeue(id));
+    }
+
+    @Override
+    public void discard(String mount, String consumer, long id) {
+        changeSetAside(mount, consumer, changes -> changes.discard(id));
+    }
+
+    private void changeSetAside(String mount, String consumer, Consumer<SetAsideChanges> change) {
+        changing.pass(() -> parts.attempts.run(txn -> {
+            change.accept(new SetAsideChanges(txn, claims.open(txn, mount, consumer)));
             return consumer;
         }));
     }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.journal;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.record.ConsumerRecord;
 import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.JournalSettings;
@@ -52,7 +54,7 @@ public final class JournalWorker {
         Followed(Mounts.Registered mount, StoredJournal journal) {
             this.mount = mount;
             this.settings = journal.settings();
-            this.follower = new LogFollower(runner, mount, journal, () -> {
+            this.follower = new LogFollower(runner, mount, journal, totals, () -> {
                 if (worker.shouldStop(mount)) {
                     throw new NamespaceException(Reason.CANCELLED, "this node no longer writes the journal");
                 }
@@ -67,13 +69,15 @@ public final class JournalWorker {
     private final Attempts attempts;
     private final Mounts mounts;
     private final JournaledMounts journaled;
+    private final SizeLedger.Totals totals;
     private final MountWorker worker;
     private final Map<Long, Followed> followed = new ConcurrentHashMap<>();
     /** The mounts whose damage has been logged. */
     private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
 
     public JournalWorker(TxnRunner runner, Ports ports, ExpiryClock expiry, Attempts attempts, Mounts mounts,
-            JournaledMounts journaled, LedMounts led) {
+            JournaledMounts journaled, LedMounts led, SubtreeTotals totals) {
+        this.totals = (reads, directory, tick) -> totals.read(reads, directory, null, tick);
         this.runner = runner;
         this.ports = ports;
         this.expiry = expiry;
@@ -168,16 +172,20 @@ public final class JournalWorker {
         }
     }
 
-    /** Deletes the earlier generations of a journal, and the claims of dropped consumers. */
+    /** Deletes the earlier generations of a journal, and the rows of dropped consumers. */
     private void sweep(Mounts.Registered mount, StoredJournal journal, Collection<ConsumerRecord> consumers) {
         JournalKeys keys = journal.keys();
         deleteRows(mount, new Span(JournalKeys.all(mount.mount()), keys.prefix()), journal.view());
-        byte[] from = keys.claims();
-        for (long id : consumers.stream().map(ConsumerRecord::id).sorted().toList()) {
-            deleteRows(mount, new Span(from, keys.claim(id, 0)), journal.view());
-            from = keys.claim(id, Long.MAX_VALUE);
+        List<Long> ids = consumers.stream().map(ConsumerRecord::id).sorted().toList();
+        for (byte[] prefix : keys.rowsOfConsumers()) {
+            byte[] from = prefix;
+            for (long id : ids) {
+                byte[] own = new ByteWriter(prefix.length + Long.BYTES).raw(prefix).u64(id).toBytes();
+                deleteRows(mount, new Span(from, own), journal.view());
+                from = Bytes.prefixEnd(own);
+            }
+            deleteRows(mount, new Span(from, Bytes.prefixEnd(prefix)), journal.view());
         }
-        deleteRows(mount, new Span(from, Bytes.prefixEnd(keys.claims())), journal.view());
     }
 
     /** Deletes the rows that {@code view} has in a span. Rows that are written later can belong to a new journal or consumer. */

@@ -58,8 +58,7 @@ final class JournalWriter {
     /** Buffers a change, and gives it its id. */
     void add(JournalEntry e) {
         lastId = Math.max(lastId + 1, e.version());
-        JournalEntry entry = new JournalEntry(lastId, e.version(), e.kind(), e.cause(), e.user(), e.inode(), e.place(),
-                e.oldPlace(), e.before(), e.after(), e.details());
+        JournalEntry entry = e.withId(lastId);
         entries.add(entry);
         page.add(entry);
         changes++;

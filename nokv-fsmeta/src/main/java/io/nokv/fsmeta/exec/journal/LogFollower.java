@@ -34,6 +34,7 @@ final class LogFollower {
     private final Mounts.Registered mount;
     final JournalWriter writer;
     private HistoricalPaths paths;
+    private final SizeLedger.Totals totals;
     private final Runnable afterFlush;
     /** The log has been read up to this version. */
     private long position;
@@ -43,7 +44,9 @@ final class LogFollower {
     private long stored;
 
     /** @param afterFlush runs between the transactions of a long batch, and may throw to end it */
-    LogFollower(TxnRunner runner, Mounts.Registered mount, StoredJournal journal, Runnable afterFlush) {
+    LogFollower(TxnRunner runner, Mounts.Registered mount, StoredJournal journal, SizeLedger.Totals totals,
+            Runnable afterFlush) {
+        this.totals = totals;
         this.runner = runner;
         this.mount = mount;
         this.afterFlush = afterFlush;
@@ -114,10 +117,13 @@ final class LogFollower {
 
     private void resolve(List<LoggedCommit> commits, List<FeedEvent> events) {
         InodeStates states = prefetch(events, commits.getFirst(), commits.getLast());
+        boolean recordsSizes = runner.pendingUpgrade(5) == null;
         for (int i = 0; i < commits.size(); i++) {
             // The views of a commit can have caches, which must not outlive it.
             LoggedCommit commit = commits.set(i, null);
-            CommitResolver resolver = new CommitResolver(commit, paths, change -> append(change, commit.version));
+            SizeLedger sizes = recordsSizes ? new SizeLedger(commit, paths, totals, afterFlush) : null;
+            CommitResolver resolver = new CommitResolver(commit, paths,
+                    change -> append(sizes == null ? change : sizes.complete(change), commit.version));
             produced = 0;
             commit.forEachPage(
                     page -> resolver.resolve(page, commit.isPaged() ? prefetch(page, commit, commit) : states));

@@ -35,6 +35,11 @@ record StoredJournal(View view, String mountName, JournalSettings settings, Jour
         return head.equals(JournalHead.NEW) ? JournalHead.startingAt(row.version()) : head;
     }
 
+    /** Returns the reads of the mount's files in the same view. */
+    NamespaceReads reads() {
+        return new NamespaceReads(view, keys.mount(), mountName);
+    }
+
     JournalInfo info() {
         return new JournalInfo(mountName, settings.retentionMillis(), settings.maxBytes(), head.changes(), head.bytes(),
                 head.completeAfter());

@@ -5,5 +5,7 @@
  *
  * <p>Requests arrive at {@link io.nokv.fsmeta.exec.journal.JournalService}. They go on to {@link io.nokv.fsmeta.exec.journal.JournalScan} or
  * {@link io.nokv.fsmeta.exec.journal.Claims}, which read the rows that {@link io.nokv.fsmeta.record.JournalKeys} lays out.
+ * {@link io.nokv.fsmeta.exec.journal.ClaimFailures} counts failed attempts, and passes a change that has too many to
+ * {@link io.nokv.fsmeta.exec.journal.SetAsideChanges}.
  */
 package io.nokv.fsmeta.exec.journal;

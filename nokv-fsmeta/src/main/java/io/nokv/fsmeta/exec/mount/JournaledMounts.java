@@ -90,7 +90,7 @@ public final class JournaledMounts {
         List<Long> mounts = at(txn).keySet().stream()
                 .filter(mount -> owners.contains(mount) || owners.contains(Keys.MOUNT_GROUP)).toList();
         if (!mounts.isEmpty()) {
-            txn.annotate(new JournalMark(mounts, nameOf(CallContext.current().actor()), keys).toAnnotation(), 1);
+            txn.annotate(new JournalMark(mounts, nameOf(CallContext.current().actor()), keys, "").toAnnotation(), 1);
         }
     }
 

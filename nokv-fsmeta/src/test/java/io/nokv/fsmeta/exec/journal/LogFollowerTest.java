@@ -103,7 +103,7 @@ class LogFollowerTest {
 
     private void follow() {
         long last = fs.runner.readVersion();
-        LogFollower follower = new LogFollower(fs.runner, REGISTERED, journal(), () -> {});
+        LogFollower follower = new LogFollower(fs.runner, REGISTERED, journal(), (_, _, _) -> null, () -> {});
         while (!follower.hasReached(last)) {
             follower.advance(last);
         }

@@ -70,7 +70,7 @@ public final class LookupJoin implements StreamingOperator {
         return switch (table) {
             case ENTRIES, FILES, DENTRIES, INODES -> true;
             case MOUNTS, XATTRS, CONTENTS, EXTENTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES,
-                    LOCKS, SUBTREES, SOURCES, CHANGES, JOURNALS, CONSUMERS ->
+                    LOCKS, SUBTREES, SOURCES, CHANGES, JOURNALS, CONSUMERS, SET_ASIDE_CHANGES ->
                 false;
         };
     }

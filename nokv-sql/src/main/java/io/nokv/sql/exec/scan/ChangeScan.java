@@ -1,10 +1,12 @@
 package io.nokv.sql.exec.scan;
 
+import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.catalog.ChangeRow;
@@ -63,15 +65,16 @@ public record ChangeScan(KeyBounds mounts, ChangeBounds bounds, List<TableColumn
         };
     }
 
-    /** Turns a source of {@link JournalEntry}s into one of {@link ChangeRow}s. */
+    /** Turns a source of {@link JournalEntry}s or {@link SetAsideChange}s into one of {@link ChangeRow}s. */
     public static Source asRows(Source changes) {
         return new Source() {
             @Override
             public @Nullable Object next() {
-                return changes.next() instanceof JournalEntry change
-                        ? new ChangeRow(change, Jsonb::ofTexts, texts -> Jsonb.ofTexts(texts).asAttributes(),
-                                texts -> ArrayValue.of(DataTypes.of(Column.Type.TEXT), texts))
-                        : null;
+                return switch (changes.next()) {
+                    case JournalEntry change -> rowOf(change, null);
+                    case SetAsideChange copy -> rowOf(copy.change(), copy);
+                    case null, default -> null;
+                };
             }
 
             @Override
@@ -79,6 +82,36 @@ public record ChangeScan(KeyBounds mounts, ChangeBounds bounds, List<TableColumn
                 changes.close();
             }
         };
+    }
+
+    private static ChangeRow rowOf(JournalEntry change, @Nullable SetAsideChange copy) {
+        return new ChangeRow(change, copy, Jsonb::ofTexts, texts -> Jsonb.ofTexts(texts).asAttributes(),
+                texts -> ArrayValue.of(DataTypes.of(Column.Type.TEXT), texts));
+    }
+
+    /** Returns the rows of the table {@code set_aside_changes} in one mount. */
+    static Source setAside(NamespaceView view, String mount) {
+        Iterator<JournalConsumer> consumers = view.journals().consumers(mount).iterator();
+        return asRows(new Source() {
+            private Source ofConsumer = Source.of(List.of());
+
+            @Override
+            public @Nullable Object next() {
+                Object row = ofConsumer.next();
+                while (row == null && consumers.hasNext()) {
+                    close();
+                    ofConsumer = Source.of(view.journals().setAside(mount, consumers.next().name()));
+                    row = ofConsumer.next();
+                }
+                return row;
+            }
+
+            @Override
+            public void close() {
+                ofConsumer.close();
+                ofConsumer = Source.of(List.of());
+            }
+        });
     }
 
     private static Source changes(Execution x, NamespaceView view, String mount, JournalQuery query) {

@@ -260,6 +260,7 @@ public final class TableScan implements Fragment.Scan {
         return switch (table) {
             case MOUNTS, FILES, CHANGES -> throw new AssertionError(table);
             case JOURNALS -> Source.of(Stream.ofNullable(view.journals().info(mount)).toList());
+            case SET_ASIDE_CHANGES -> ChangeScan.setAside(view, mount);
             case CONSUMERS -> Source.of(view.journals().consumers(mount));
             case DENTRIES, ENTRIES -> bounds.pairs().isEmpty()
                     ? source(x, view, extent(x, mount))

@@ -117,7 +117,7 @@ public final class KeyAccessBuilder {
     private static int boundColumns(NamespaceTable table) {
         return switch (table) {
             case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES,
-                    CHANGES, JOURNALS, CONSUMERS ->
+                    CHANGES, JOURNALS, CONSUMERS, SET_ASIDE_CHANGES ->
                 1;
             case INODES, XATTRS, FILES, CONTENTS, EXTENTS -> 2;
             case DENTRIES, ENTRIES -> 3;

@@ -14,6 +14,7 @@ final class EarlierStates {
     private static final List<String> STATEMENTS = List.of("SELECT * FROM changes WHERE version > :before",
             "SELECT * FROM CHANGES_AFTER(:before) WHERE starts_with(path, :pub) OR starts_with(old_path, :pub)",
             "SELECT count(*) FROM changes WHERE old_location LIKE '%secret0%' OR location LIKE '%secret0%'",
+            "SELECT path, changed_fields, size_delta, tree_bytes, principal FROM changes WHERE version > :before",
             // The error quotes the value.
             "SELECT CAST(coalesce(old_location, location) AS integer) FROM changes WHERE version > :before",
             "SELECT * FROM WATCH_SUBTREE(:pub, :before)", "SELECT * FROM SNAPSHOT_DIFF(:pub, :before)",

@@ -70,6 +70,9 @@ class SqlReferenceTest {
         if (column.equals("mount")) {
             return "VARCHAR(1020)";
         }
+        if (table.equals("set_aside_changes")) {
+            return typeOf(page, "changes", column);
+        }
         if (table.equals("changes")) {
             return typeOf(page, "files", column.replaceFirst("^old_", "")).replace(", nullable", "") + ", nullable";
         }

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.JournalConsumer;
+import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
@@ -37,6 +39,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
@@ -124,8 +127,12 @@ class RelayTest {
         private final FutureTask<Boolean> task;
 
         Running(String url, Path token, Duration timeout) throws IOException {
+            this(url, token, timeout, 0);
+        }
+
+        Running(String url, Path token, Duration timeout, int skipAfter) throws IOException {
             sink = new WebhookSink(url, token);
-            relay = new Relay(client, new Relay.Options(MOUNT, CONSUMER, 7, timeout, false), sink, log::add);
+            relay = new Relay(client, new Relay.Options(MOUNT, CONSUMER, 7, timeout, false, skipAfter), sink, log::add);
             task = new FutureTask<>(() -> {
                 relay.run();
                 return true;
@@ -143,6 +150,49 @@ class RelayTest {
             Await.until("the relay has stopped", task::isDone);
             sink.close();
             assertTrue(task.resultNow());
+        }
+    }
+
+    @Test
+    void aRejectedChangeStopsTheRelayUnlessItMaySkip() throws Exception {
+        List<String> accepted = new CopyOnWriteArrayList<>();
+        AtomicBoolean rejectsOne = new AtomicBoolean(true);
+        HttpServer hook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        hook.createContext("/", exchange -> {
+            try (exchange) {
+                List<String> lines = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
+                        .lines().toList();
+                int status = lines.size() > 4 ? 413 : rejectsOne.get() && paths(lines).contains("/f000009") ? 400 : 200;
+                accepted.addAll(status == 200 ? lines : List.of());
+                exchange.sendResponseHeaders(status, -1);
+            }
+        });
+        hook.start();
+        String url = "http://127.0.0.1:" + hook.getAddress().getPort() + "/";
+        create(20);
+        try {
+            try (Running inOrder = new Running(url, null, Duration.ofSeconds(20))) {
+                inOrder.awaitState("--skip-after");
+                JournalConsumer stuck = Await.value("the change has failed twice",
+                        () -> client.journals().consumers(MOUNT).getFirst(), each -> each.failures().count() >= 2);
+                assertTrue(stuck.failures().error().endsWith("status 400"), stuck::toString);
+                assertEquals(created.subList(0, 9), paths(accepted));
+            }
+            try (Running _ = new Running(url, null, Duration.ofSeconds(20), 2)) {
+                awaitFinished();
+                assertEquals(created.stream().filter(path -> !path.equals("/f000009")).toList(), paths(accepted));
+                JournalConsumer passed = client.journals().consumers(MOUNT).getFirst();
+                assertEquals(List.of(1L, ""), List.of(passed.setAside(), passed.failures().error()));
+
+                rejectsOne.set(false);
+                long id = client.journals().read(MOUNT, JournalQuery.ALL, 10).getLast().id();
+                server.database().namespace().journals().requeue(MOUNT, CONSUMER, id);
+                Await.until("the requeued change is delivered", () -> accepted.size() == created.size());
+                assertEquals(List.of("/f000009"),
+                        paths(accepted.stream().filter(line -> parse(line).path("requeued").asBoolean()).toList()));
+            }
+        } finally {
+            hook.stop(0);
         }
     }
 
