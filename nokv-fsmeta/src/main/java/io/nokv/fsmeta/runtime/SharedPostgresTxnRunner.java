@@ -22,6 +22,11 @@ public final class SharedPostgresTxnRunner extends KvTxnRunner implements Peers 
     }
 
     @Override
+    public void awaitReplicated() {
+        kv.awaitReplicated();
+    }
+
+    @Override
     public boolean leads(byte[] key) {
         return kv.leads();
     }

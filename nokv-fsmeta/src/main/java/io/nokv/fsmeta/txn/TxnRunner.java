@@ -48,6 +48,12 @@ public interface TxnRunner extends AutoCloseable {
         }
     }
 
+    /**
+     * Waits until the commits that this server has read would survive a failover. Call it before acknowledging a change that another server may
+     * have committed. Most stores show only such commits.
+     */
+    default void awaitReplicated() {}
+
     /** A transaction that reads as {@link #ordered} does. */
     default Txn beginOrdered() {
         return begin();

@@ -93,7 +93,7 @@ public final class InstalledPostgres implements AutoCloseable {
     }
 
     /** The newest; null when there are none. */
-    private static Path binaries() {
+    public static Path binaries() {
         List<Path> places = new ArrayList<>();
         Path packages = Path.of("/usr/lib/postgresql");
         if (Files.isDirectory(packages)) {
@@ -118,15 +118,20 @@ public final class InstalledPostgres implements AutoCloseable {
 
     /** Starts {@code program}, which is one of PostgreSQL's or an absolute path, as an unprivileged user. */
     Process begin(String program, String... arguments) throws IOException {
+        return new ProcessBuilder(unprivileged(binaries.resolve(program).toString(), arguments))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile())).start();
+    }
+
+    /** Returns a command that runs a program as another user than root, which PostgreSQL rejects. In its user namespace, that user owns root's files. */
+    public static List<String> unprivileged(String program, String... arguments) {
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
-            // PostgreSQL refuses to be root. Nobody else needs to own the files in a user namespace of its own.
             command.addAll(List.of("unshare", "--user"));
         }
-        command.add(binaries.resolve(program).toString());
+        command.add(program);
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile())).start();
+        return command;
     }
 
     private void run(String program, String... arguments) throws IOException {

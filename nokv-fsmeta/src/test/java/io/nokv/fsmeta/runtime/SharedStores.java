@@ -29,14 +29,20 @@ public final class SharedStores implements AutoCloseable {
     public record Server(SharedPostgresKv kv, SharedPostgresTxnRunner runner, PostgresRelay relay,
             CompletableFuture<String> stopped) {}
 
-    final InstalledPostgres postgres = InstalledPostgres.shared();
-    final PostgresAddress database = postgres.emptyDatabase(this);
+    final InstalledPostgres postgres;
+    final PostgresAddress database;
     final ThreadScheduler scheduler = new ThreadScheduler(1);
     private final Clock versionClock;
     private final List<Server> servers = new CopyOnWriteArrayList<>();
 
     /** @param versionClock null for the clock of the database */
     public SharedStores(int count, Clock versionClock) {
+        this(InstalledPostgres.shared(), count, versionClock);
+    }
+
+    SharedStores(InstalledPostgres postgres, int count, Clock versionClock) {
+        this.postgres = postgres;
+        this.database = postgres.emptyDatabase(this);
         STORE_LOG.setLevel(Level.OFF);
         this.versionClock = versionClock;
         for (int i = 0; i < count; i++) {

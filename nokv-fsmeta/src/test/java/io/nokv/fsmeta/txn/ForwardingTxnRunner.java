@@ -99,6 +99,11 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     }
 
     @Override
+    public void awaitReplicated() {
+        store.awaitReplicated();
+    }
+
+    @Override
     public History history() {
         return this;
     }

@@ -149,6 +149,17 @@ final class SharedLease extends Lease {
         };
     }
 
+    /** Commits a write, which is replicated after all earlier commits. Fails if the database lacks a commit that this server has seen. */
+    void awaitReplicated() {
+        connections.call(connection -> {
+            Script script = new Script().begin()
+                    .add(new Query("UPDATE nokv.servers SET until = until WHERE id = ?", id));
+            Supplier<List<Writer>> verified = readWriters(script);
+            script.commit().run(connection);
+            return verified.get();
+        });
+    }
+
     private List<Writer> verify(List<Writer> seen, List<Writer> found) {
         for (Writer writer : ActiveServers.behind(found, seen)) {
             throw lostCommits(writer, Writer.of(seen, writer.slot()));

@@ -121,6 +121,15 @@ public final class SharedPostgresKv extends LeasedStore {
         return lease.query(ActiveServer.ALL, ActiveServer::parse);
     }
 
+    /**
+     * Waits until the synchronous replicas have every commit that this server has read. PostgreSQL shows a commit earlier if its wait for them was
+     * cancelled or terminated.
+     */
+    public void awaitReplicated() {
+        requireOpen();
+        lease.awaitReplicated();
+    }
+
     /** Returns the first of {@code count} numbers, at least {@code floor}, from the counter of {@code key}. A number is rarely repeated. */
     public long claim(byte[] key, long floor, int count) {
         requireOpen();

@@ -132,6 +132,7 @@ public final class Transactions {
             done = storeRejection(e, steps.getFirst(), id, digest);
         }
         if (done.value().earlierVersion != 0) {
+            runner.awaitReplicated();
             counters.answersRemembered.increment();
             return ResultCodec.committed(done.value().results, done.value().earlierVersion);
         }
