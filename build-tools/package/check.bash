@@ -89,6 +89,7 @@ check_archive() {
   diff -r "$root/build-tools/licenses" "$machine/opt/nokv-$version/licenses" || fails "the archive lacks licences"
   diff -r "$root/scripts" "$machine/opt/nokv-$version/scripts" || fails "the archive lacks the cluster scripts"
   diff -r "$root/docs/guides/datasets" "$machine/opt/nokv-$version/datasets" || fails "the archive lacks the sample inventory"
+  diff -r "$root/docs" "$machine/opt/nokv-$version/manual/docs" || fails "the archive lacks the manual"
   [ -s "$machine/opt/nokv-$version/proto/nokv/fsmeta/v1/fsmeta.proto" ] || fails "the archive lacks fsmeta.proto"
   local archive
   for archive in "nokv-$version-linux-x64.tar.gz" "nokv-$version.tar.gz" "nokv-$version.tgz"; do

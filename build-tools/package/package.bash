@@ -115,6 +115,7 @@ make_program() {
   cp -r "$root/build-tools/licenses" "$root/scripts" "$program/"
   copy_monitoring "$program"
   copy_guide_files "$program"
+  copy_manual "$program/manual"
   cp -r "$root/build-tools/help" "$program/lib/"
   local IFS=:
   for entry in "$root/nokv-cli/target/nokv-cli-$version.jar" $(cat "$root/nokv-cli/target/dependencies.classpath"); do
@@ -145,6 +146,14 @@ copy_guide_files() {
   mkdir -p "$1/proto/nokv"
   cp -r "$root/nokv-proto/src/main/proto/nokv/fsmeta" "$1/proto/nokv/"
   cp -r "$root/docs/guides/datasets" "$1/"
+}
+
+# Copies the manual to the new directory $1. The files that its pages link to keep their places relative to docs, so the links work.
+copy_manual() {
+  mkdir "$1"
+  tar -C "$root" -cf - docs README.md SECURITY.md CONTRIBUTING.md LICENSE build-tools/package/debian/nokv.service deploy/helm/nokv/values.yaml \
+    examples/monitoring examples/src/main/java nokv-proto/src/main/proto spec/README.md testing/allowed-exceptions.md testing/omitted-tests.txt \
+    testing/source-checks/exempt-classes.txt | tar -C "$1" --no-same-owner -xf -
 }
 
 set_times() {
@@ -185,7 +194,7 @@ make_debian_package() {
   mkdir -p "$tree/usr/bin" "$tree/usr/lib" "$tree/usr/share/doc/nokv"
   cp -a "$stage/nokv-$version" "$tree/usr/lib/nokv"
   mv "$tree/usr/lib/nokv/LICENSE" "$tree/usr/share/doc/nokv/copyright"
-  mv "$tree/usr/lib/nokv/licenses" "$tree/usr/share/doc/nokv/"
+  mv "$tree"/usr/lib/nokv/{licenses,manual} "$tree/usr/share/doc/nokv/"
   ln -s ../lib/nokv/bin/nokv "$tree/usr/bin/nokv"
   place 644 debian/nokv.service "$tree/usr/lib/systemd/system/nokv.service"
   place 644 nokv.json "$tree/usr/share/nokv/nokv.json"

@@ -28,6 +28,7 @@ serving() {
 
 dpkg --install "$1" >/tmp/dpkg.log 2>&1 || fails "$(cat /tmp/dpkg.log)"
 dpkg --listfiles nokv | grep -qx /usr/share/doc/nokv/licenses/THIRD-PARTY.txt || fails "the package lacks licences"
+dpkg --listfiles nokv | grep -qx /usr/share/doc/nokv/manual/docs/README.md || fails "the package lacks the manual"
 [ -s /usr/share/nokv/monitoring/alerts.yaml ] || fails "the package lacks the alert rules"
 [ -s /usr/share/nokv/monitoring/grafana-dashboard.json ] || fails "the package lacks the dashboard"
 [ -x /usr/share/nokv/scripts/cluster-restart.sh ] || fails "the package lacks the cluster scripts"

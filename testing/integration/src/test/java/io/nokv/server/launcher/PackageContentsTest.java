@@ -22,16 +22,19 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the inputs of {@code ./nokv package}: licences, library and Java versions, and the container files. */
+/** Checks the inputs of {@code ./nokv package}: licences, the manual, library and Java versions, and the container files. */
 @Tag(Tier.INTEGRATION)
 class PackageContentsTest {
     private static final Path LICENSES = SourceTree.resolve("build-tools/licenses");
     private static final Path IMAGE = SourceTree.resolve("build-tools/package/image");
     private static final Pattern JAR = Pattern.compile("([^/]+?)-(\\d[^/]*)\\.jar$");
+    /** A link of Markdown to a relative path, without its fragment. */
+    private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]+)[#)]");
 
     private record Library(String name, String version) {}
 
@@ -91,6 +94,25 @@ class PackageContentsTest {
         for (String version : List.of("25.0.4", "25.0.10", "26")) {
             assertEquals(new Programs.Ended(0, ""), checkJava(jdk, version, "yes"));
         }
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void thePackagedManualHasEveryFileThatItsPagesLinkTo(@TempDir Path program) throws Exception {
+        Path manual = program.resolve("manual");
+        assertEquals(new Programs.Ended(0, ""), Programs.run(Map.of("root", SourceTree.ROOT.toString()), "bash", "-c",
+                ". build-tools/package/package.bash && copy_manual \"$0\"", manual.toString()));
+        List<Path> pages;
+        try (Stream<Path> files = Files.walk(manual.resolve("docs"))) {
+            pages = files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
+        assertTrue(pages.contains(manual.resolve("docs/getting-started.md")));
+        Set<Path> missing = new TreeSet<>();
+        for (Path page : pages) {
+            LINK.matcher(Files.readString(page)).results().map(link -> page.resolveSibling(link.group(1)).normalize())
+                    .filter(Files::notExists).forEach(target -> missing.add(manual.relativize(target)));
+        }
+        assertEquals(Set.of(), missing, "add these to copy_manual in build-tools/package/package.bash");
     }
 
     @Test
