@@ -25,6 +25,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -122,7 +123,8 @@ class LoadCommandTest {
         List<String> importTree = List.of("import", directory.resolve("tree").toString(), "--path", "/tree");
         run("", importTree).expect(0);
         run("", importTree, "--locations").expect(0);
-        assertEquals(Content.ofLocation(4, file.toUri().toString()), content(mount, "/tree/a b"));
+        assertEquals(Content.ofLocation(4, file.toUri().toString())
+                .withMtimePin(Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS)), content(mount, "/tree/a b"));
         long version = client.getAttr(mount, inode("/tree/a b"), 0).version();
         run("", importTree, "--locations").expect(0);
         assertEquals(version, client.getAttr(mount, inode("/tree/a b"), 0).version());

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -190,7 +191,8 @@ class SyncSafetyTest {
         importSource("--locations").expect(0);
         Files.writeString(file, "eight...");
         importSource().expect(0);
-        assertEquals(Content.ofLocation(8, file.toUri().toString()), content("/f"));
+        assertEquals(Content.ofLocation(8, file.toUri().toString())
+                .withMtimePin(Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS)), content("/f"));
     }
 
     @ParameterizedTest

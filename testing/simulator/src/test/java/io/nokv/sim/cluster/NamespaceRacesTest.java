@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Promise;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.sim.cluster.SimCalls.Message;
 import io.nokv.sim.namespace.NamespaceStory;
 import io.nokv.sim.world.Knobs;
@@ -23,6 +25,7 @@ import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +156,36 @@ class NamespaceRacesTest {
                 return process.namespace().lookup(MOUNT, b, FileName.of("x"), version).inode();
             });
             assertEquals(file, found);
+        });
+    }
+
+    @Test
+    void aFixedSnapshotSharesItsLabelWithNoSnapshotThatAnotherNodeCreatesMeanwhile() {
+        run(() -> {
+            for (int round = 0; round < 12; round++) {
+                String label = "v" + round;
+                boolean bothAreFixed = round % 3 == 0;
+                List<Supplier<Promise<SnapshotInfo>>> starts = List.of(
+                        () -> cluster.start(cluster.process(aLeader),
+                                process -> process.namespace().createFixedSnapshot(MOUNT, a, label, "", "", false)),
+                        () -> cluster.start(cluster.process(bLeader), process -> bothAreFixed
+                                ? process.namespace().createFixedSnapshot(MOUNT, Namespace.ROOT_INODE, label, "", "",
+                                        false)
+                                : process.namespace().snapshotSubtree(MOUNT, Namespace.ROOT_INODE, label)));
+                List<Promise<SnapshotInfo>> calls = (round % 2 == 0 ? starts : starts.reversed()).stream()
+                        .map(Supplier::get).toList();
+                List<SnapshotInfo> created = new ArrayList<>();
+                for (Promise<SnapshotInfo> call : calls) {
+                    try {
+                        created.add(call.await());
+                    } catch (NamespaceException e) {
+                        assertEquals(Reason.ALREADY_EXISTS, e.reason());
+                    }
+                }
+                assertEquals(1, created.size(), label);
+                assertEquals(created.getFirst().readVersion(), (long) cluster.on(root,
+                        process -> process.namespace().resolveVersion(MOUNT, label, EntryPath.ofInode(a)).version()));
+            }
         });
     }
 }
