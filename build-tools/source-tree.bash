@@ -185,7 +185,7 @@ file_systems_are_built() {
 needs_file_systems() {
   [ "${1:-}" = namespace ] || return 1
   case " $* " in
-    *" --help "* | *" -h "*) return 1 ;;
+    *" --help "* | *" -h "* | *" --address"*) return 1 ;;
     *hdfs* | *juicefs*) return 0 ;;
     *" --targets"*) return 1 ;;
   esac

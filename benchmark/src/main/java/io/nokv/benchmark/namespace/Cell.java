@@ -3,33 +3,33 @@ package io.nokv.benchmark.namespace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The measurement of one workload on one target with a number of clients: a closed loop for a fixed time. */
 record Cell(String workload, String target, int clients, long operations, double seconds, double p50Micros,
-        double p99Micros,
-        double maxMicros) {
+        double p99Micros, double maxMicros, double meanInFlight, double serverCpuMicros) {
     double perSecond() {
         return operations / seconds;
     }
 
-    /** Warms up, then measures; every client is a platform thread. Rethrows the first client's failure. */
+    /** Returns the CPU time of the server's processes per operation, or NaN if that is unknown. */
+    double cpuMicrosPerOperation() {
+        return operations == 0 ? Double.NaN : serverCpuMicros / operations;
+    }
+
+    /** Warms up, then measures, with a thread for each client. Rethrows the first client's failure. */
     static Cell measure(String workload, String target, List<Workload.Client> clients, long limitPerClient,
-            double warmUpSeconds,
-            double measureSeconds) {
+            double warmUpSeconds, double measureSeconds, Thread.Builder clientThreads, ServerCpu cpu) {
         AtomicBoolean counting = new AtomicBoolean();
         AtomicBoolean stop = new AtomicBoolean();
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        CountDownLatch ready = new CountDownLatch(clients.size());
         List<Latencies> latencies = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (Workload.Client client : clients) {
             Latencies own = new Latencies();
             latencies.add(own);
-            threads.add(Thread.ofPlatform().start(() -> {
-                ready.countDown();
+            threads.add(clientThreads.start(() -> {
                 try {
                     for (long n = 0; n < limitPerClient && !stop.get(); n++) {
                         long from = System.nanoTime();
@@ -46,8 +46,8 @@ record Cell(String workload, String target, int clients, long operations, double
             }));
         }
         try {
-            ready.await();
             awaitEnd(threads, stop, warmUpSeconds);
+            cpu.start();
             counting.set(true);
             long from = System.nanoTime();
             awaitEnd(threads, stop, measureSeconds);
@@ -56,6 +56,7 @@ record Cell(String workload, String target, int clients, long operations, double
             for (Thread thread : threads) {
                 thread.join();
             }
+            double cpuMicros = cpu.micros();
             if (failure.get() != null) {
                 throw new IllegalStateException(workload + " on " + target, failure.get());
             }
@@ -63,7 +64,7 @@ record Cell(String workload, String target, int clients, long operations, double
             long last = latencies.stream().mapToLong(Latencies::lastNanos).max().orElse(to);
             double seconds = (Math.max(from + 1, Math.min(to, last)) - from) / 1e9;
             return new Cell(workload, target, clients.size(), all.length, seconds, at(all, 0.5), at(all, 0.99),
-                    at(all, 1));
+                    at(all, 1), Arrays.stream(all).sum() / 1e9 / seconds, cpuMicros);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -6,12 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs the namespace workloads against NoKV, PostgreSQL, the HDFS NameNode and JuiceFS, all durable, on one machine in one run. */
@@ -19,13 +22,13 @@ import picocli.CommandLine.Option;
 public final class NamespaceBenchmark implements Callable<Integer> {
     /** The factor by which the files of an unlink cell exceed those that the previous rate would remove. */
     private static final double SPARE_FILES = 1.2;
-    /** Targets train in turns, so that none has been idle for much longer than the others when the measurement starts. */
-    private static final double MAX_TRAINING_TURN_SECONDS = 4;
+    /** More clients stand for an application with many calls in flight, and may use virtual threads. */
+    private static final int MAX_PLATFORM_CLIENTS = 64;
 
     @Option(names = "--targets", split = ",", defaultValue = "postgresql,hdfs,juicefs,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: a pipeline to the leader of three nodes with one region, follower: the same through another node, spread: a pipeline to one of three nodes that split and balance regions, onenode: a cluster of one node, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
     private List<String> targets;
 
-    @Option(names = "--clients", split = ",", defaultValue = "1,16", description = "Numbers of clients (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--clients", split = ",", defaultValue = "1,16", description = "Numbers of clients, each with one call in flight. Above 64, each target uses platform or virtual threads, whichever is faster (default: ${DEFAULT-VALUE}).")
     private List<Integer> clientCounts;
 
     @Option(names = "--workloads", split = ",", description = "Only these, by constant name, e.g. STAT_PATH,CREATE_SHARED.")
@@ -46,8 +49,11 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     @Option(names = "--warm-up", defaultValue = "2", description = "Seconds of each cell before its measurement (default: ${DEFAULT-VALUE}).")
     private double warmUp;
 
-    @Option(names = "--training", defaultValue = "3", description = "Seconds that every target runs every workload before the first measurement, so that compilers and caches have settled (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--training", defaultValue = "3", description = "The least seconds for which every target runs every workload before the first measurement. It goes on until the rate is steady; 0: no training (default: ${DEFAULT-VALUE}).")
     private double training;
+
+    @Option(names = "--max-training", defaultValue = "20", description = "The most seconds of training for one workload of one target (default: ${DEFAULT-VALUE}).")
+    private double maxTraining;
 
     @Option(names = "--rounds", defaultValue = "1", description = "How often each cell is measured, all targets in turn; the median by rate is reported (default: ${DEFAULT-VALUE}).")
     private int rounds;
@@ -67,6 +73,11 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     @Option(names = "--before", paramLabel = "TREE", description = "The source tree of another version: its server runs beside this one, for every target that is a NoKV server or cluster.")
     private Path before;
 
+    @Mixin
+    private final RemoteCluster remote = new RemoteCluster();
+
+    private final Set<Target> onVirtualThreads = new HashSet<>();
+
     @Override
     public Integer call() throws Exception {
         if (byPath) {
@@ -74,7 +85,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
         }
         List<TreeShape.Project> tree = shape.generate(entries);
         Report report = new Report();
-        try (Systems systems = Systems.start(targets, directory)) {
+        try (Systems systems = remote.isGiven() ? Systems.of(remote.open()) : Systems.start(targets, directory)) {
             if (before != null) {
                 systems.addOtherVersion(before, targets, directory);
             }
@@ -88,6 +99,9 @@ public final class NamespaceBenchmark implements Callable<Integer> {
             systems.settle();
             train(systems, fixtures);
             for (int clients : clientCounts) {
+                if (clients > MAX_PLATFORM_CLIENTS) {
+                    chooseThreads(systems, fixtures, clients);
+                }
                 for (Workload workload : workloads) {
                     measure(systems, fixtures, workload, clients, report);
                 }
@@ -112,7 +126,8 @@ public final class NamespaceBenchmark implements Callable<Integer> {
                 .toList();
         for (int round = 0; round < Math.max(1, rounds); round++) {
             for (int i : round % 2 == 0 ? order : order.reversed()) {
-                note(cells, run(workload, systems.targets().get(i), fixtures.get(i), clients, warmUp, seconds));
+                note(cells,
+                        run(systems, workload, systems.targets().get(i), fixtures.get(i), clients, warmUp, seconds));
             }
             if (systems.echoPort() != 0 && workload.unary) {
                 note(cells, echo(workload, systems.echoPort(), clients, warmUp, seconds));
@@ -125,34 +140,48 @@ public final class NamespaceBenchmark implements Callable<Integer> {
         if (training <= 0) {
             return;
         }
-        int clients = clientCounts.stream().max(Integer::compare).orElse(1);
-        int turns = (int) Math.ceil(training / MAX_TRAINING_TURN_SECONDS);
-        for (int turn = 1; turn <= turns; turn++) {
-            for (int i = 0; i < fixtures.size(); i++) {
-                Target target = systems.targets().get(i);
-                for (Workload workload : workloads) {
-                    if (target.supports(workload.calls)) {
-                        run(workload, target, fixtures.get(i), clients, 0, training / turns);
-                    }
-                }
-                if (turn == turns) {
-                    System.err.printf("%s: trained%n", target.name());
-                }
-            }
+        int clients = Math.min(MAX_PLATFORM_CLIENTS, clientCounts.stream().max(Integer::compare).orElse(1));
+        Training all = new Training();
+        for (int i = 0; i < fixtures.size(); i++) {
+            Target target = systems.targets().get(i);
+            Fixture fixture = fixtures.get(i);
+            workloads.stream().filter(workload -> target.supports(workload.calls))
+                    .forEach(workload -> all.add(workload.title + " on " + target.name(),
+                            () -> run(systems, workload, target, fixture, clients, 0, Training.TURN_SECONDS)
+                                    .perSecond()));
         }
+        all.run(training, maxTraining);
         if (systems.echoPort() != 0) {
             echo(Workload.GET_ATTR, systems.echoPort(), clients, 0, 3 * training);
         }
     }
 
-    private static void note(Map<String, List<Cell>> cells, Cell cell) {
-        cells.computeIfAbsent(cell.target(), _ -> new ArrayList<>()).add(cell);
-        System.err.printf("%-42s %3d clients  %-12s %,12.0f/s  p50 %,.0f us  p99 %,.0f us%n", cell.workload(),
-                cell.clients(),
-                cell.target(), cell.perSecond(), cell.p50Micros(), cell.p99Micros());
+    /** Finds the targets that are faster with virtual threads than with platform threads, at many calls in flight. */
+    private void chooseThreads(Systems systems, List<Fixture> fixtures, int clients) {
+        for (int i = 0; i < fixtures.size(); i++) {
+            Target target = systems.targets().get(i);
+            onVirtualThreads.remove(target);
+            double platform = run(systems, Workload.STAT_PATH, target, fixtures.get(i), clients, 1, 1).perSecond();
+            onVirtualThreads.add(target);
+            Cell virtual = run(systems, Workload.STAT_PATH, target, fixtures.get(i), clients, 1, 1);
+            // A client that never parks keeps its carrier, so the other clients would have no call in flight.
+            if (virtual.perSecond() <= platform || virtual.meanInFlight() < clients / 2.0) {
+                onVirtualThreads.remove(target);
+            }
+            System.err.printf("%s: %d clients on %s threads%n", target.name(), clients,
+                    onVirtualThreads.contains(target) ? "virtual" : "platform");
+        }
     }
 
-    private Cell run(Workload workload, Target target, Fixture fixture, int clients, double warmUp,
+    private static void note(Map<String, List<Cell>> cells, Cell cell) {
+        cells.computeIfAbsent(cell.target(), _ -> new ArrayList<>()).add(cell);
+        System.err.printf("%-42s %3d clients  %-12s %,12.0f/s  p50 %,.0f us  p99 %,.0f us  server CPU %,.0f us%n",
+                cell.workload(),
+                cell.clients(),
+                cell.target(), cell.perSecond(), cell.p50Micros(), cell.p99Micros(), cell.cpuMicrosPerOperation());
+    }
+
+    private Cell run(Systems systems, Workload workload, Target target, Fixture fixture, int clients, double warmUp,
             double seconds) {
         List<PathSession> sessions = new ArrayList<>();
         try {
@@ -160,7 +189,11 @@ public final class NamespaceBenchmark implements Callable<Integer> {
                 sessions.add(target.open());
             }
             Cell cell = Cell.measure(workload.title, target.name(), workload.clients(sessions, fixture, seed),
-                    workload.limit(fixture), warmUp, seconds);
+                    workload.limit(fixture), warmUp, seconds,
+                    clients > MAX_PLATFORM_CLIENTS && onVirtualThreads.contains(target)
+                            ? Thread.ofVirtual()
+                            : Thread.ofPlatform(),
+                    systems.cpuOf(target));
             if (!workload.removes()) {
                 return cell;
             }
@@ -170,7 +203,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
                     ? 4.0 * given
                     : SPARE_FILES * cell.perSecond() * (this.warmUp + this.seconds) / clients);
             boolean tooShort = warmUp > 0 && cell.seconds() < seconds / 2 && fixture.removable() > given;
-            return tooShort ? run(workload, target, fixture, clients, warmUp, seconds) : cell;
+            return tooShort ? run(systems, workload, target, fixture, clients, warmUp, seconds) : cell;
         } finally {
             sessions.forEach(PathSession::close);
         }
@@ -185,7 +218,8 @@ public final class NamespaceBenchmark implements Callable<Integer> {
                 channels.add(EchoTarget.connect(port));
                 loops.add(EchoTarget.client(channels.get(i)));
             }
-            return Cell.measure(workload.title, "echo", loops, Long.MAX_VALUE, warmUp, seconds);
+            return Cell.measure(workload.title, "echo", loops, Long.MAX_VALUE, warmUp, seconds, Thread.ofPlatform(),
+                    ServerCpu.UNKNOWN);
         } finally {
             channels.forEach(EchoTarget::disconnect);
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 final class PostgresTarget implements Target {
     static final Map<String, String> SETTINGS = Map.of("fsync", "on", "synchronous_commit", "on",
             "full_page_writes", "on", "shared_buffers", "1GB", "max_wal_size", "4GB", "checkpoint_timeout", "15min",
-            "work_mem", "64MB", "max_connections", "100", "jit", "off");
+            "work_mem", "64MB", "max_connections", "300", "jit", "off");
 
     private final PostgresServer server;
 

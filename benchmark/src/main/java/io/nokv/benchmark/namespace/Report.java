@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Cells as one Markdown table: operations per second, p99 in milliseconds, and the ratio to the fastest peer in the row. */
+/** Cells as one Markdown table: operations per second, p99 in milliseconds, the server's CPU time per operation, and the ratio to the fastest peer in the row. */
 final class Report {
     private static final Set<String> PEERS = Set.of("postgresql", "hdfs", "juicefs");
 
@@ -53,6 +53,9 @@ final class Report {
                 if (cell != null) {
                     out.append(String.format(Locale.ROOT, "%,.0f/s p99 %.2f ms", cell.perSecond(),
                             cell.p99Micros() / 1e3));
+                    if (!Double.isNaN(cell.cpuMicrosPerOperation())) {
+                        out.append(String.format(Locale.ROOT, " CPU %,.0f us", cell.cpuMicrosPerOperation()));
+                    }
                     if (overBefore.containsKey(cell)) {
                         out.append(String.format(Locale.ROOT, " %.2f of before", overBefore.get(cell)));
                     }
@@ -69,12 +72,12 @@ final class Report {
 
     String raw() {
         StringBuilder out = new StringBuilder(
-                "workload\tclients\ttarget\toperations\tseconds\tper_second\tp50_us\tp99_us\tmax_us\n");
+                "workload\tclients\ttarget\toperations\tseconds\tper_second\tp50_us\tp99_us\tmax_us\tserver_cpu_us\n");
         for (Cell c : cells) {
-            out.append(String.format(Locale.ROOT, "%s\t%d\t%s\t%d\t%.3f\t%.1f\t%.1f\t%.1f\t%.1f%n", c.workload(),
+            out.append(String.format(Locale.ROOT, "%s\t%d\t%s\t%d\t%.3f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f%n", c.workload(),
                     c.clients(),
                     c.target(), c.operations(), c.seconds(), c.perSecond(), c.p50Micros(), c.p99Micros(),
-                    c.maxMicros()));
+                    c.maxMicros(), c.cpuMicrosPerOperation()));
         }
         return out.toString();
     }

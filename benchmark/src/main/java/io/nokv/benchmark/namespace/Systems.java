@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -39,6 +40,8 @@ final class Systems implements AutoCloseable {
 
     private final List<Target> targets = new ArrayList<>();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    /** The directory of each target's server processes, if it has any. */
+    private final Map<Target, Path> serverDirectories = new HashMap<>();
     private PostgresTarget postgres;
     private int echoPort;
     /** Where a node of the cluster that does not lead takes namespace calls. */
@@ -63,6 +66,7 @@ final class Systems implements AutoCloseable {
                 directory.resolve("before"));
         open.push(other);
         targets.addAll(other.targets);
+        serverDirectories.putAll(other.serverDirectories);
     }
 
     private static Systems start(Path otherLauncher, List<String> names, Path directory) throws IOException {
@@ -71,12 +75,39 @@ final class Systems implements AutoCloseable {
         try {
             for (String name : names) {
                 systems.add(name, directory);
+                String server = serverDirectory(name);
+                if (server != null) {
+                    systems.serverDirectories.put(systems.targets.getLast(), directory.resolve(server));
+                }
             }
         } catch (IOException | RuntimeException e) {
             systems.close();
             throw e;
         }
         return systems;
+    }
+
+    /** Returns the systems of a run that measures only {@code target}, which runs elsewhere. */
+    static Systems of(Target target) {
+        Systems systems = new Systems(null);
+        systems.add(target);
+        return systems;
+    }
+
+    /** Returns the name of the directory that a target's server uses, or null if the target has no server process. */
+    private static @Nullable String serverDirectory(String name) {
+        return switch (name.replace(BEFORE, "")) {
+            case "echo", "embedded", "inpostgres" -> null;
+            case "grpc", "pipeline", "jdbc", "pgjdbc" -> "server";
+            case "follower" -> name.replace("follower", "cluster");
+            default -> name;
+        };
+    }
+
+    /** Finds the server processes of a target. Its sessions must be open, because PostgreSQL has a process for each. */
+    ServerCpu cpuOf(Target target) {
+        Path directory = serverDirectories.get(target);
+        return directory == null ? ServerCpu.UNKNOWN : ServerCpu.of(directory);
     }
 
     private void add(String name, Path directory) throws IOException {
