@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.exec.read.NameTable.Entry;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
@@ -15,6 +16,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,37 +30,15 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, SharedDirectoryCache {
     private static final long MIN_BYTES = 7 << 20;
-    /** The heap size of a {@link Name} and a {@link Directory}, without the bytes of the name. */
-    private static final int ENTRY_BYTES = 80;
-    /** The heap size of an {@link Access}, without its ACL. */
-    private static final int ACCESS_BYTES = 160;
-    /** The name under which the permissions of a directory are cached. No entry has it. */
+    /** Each map of permissions takes this fraction of the memory. Many directories have the same ones, which are stored once. */
+    private static final int ACCESS_SHARE = 16;
+    /** The heap size of an {@link Access} and its number, without its ACL. */
+    private static final int ACCESS_BYTES = 200;
+    /** The name under which the number of a directory's permissions is cached. No entry has it. */
     private static final byte[] ITSELF = {};
 
+    /** The mode, owner and group of a directory, and its effective access ACL. Its other attributes may be those of another directory. */
     @SuppressWarnings("ArrayRecordComponent") // Compared by content.
-    private record Name(long mount, long parent, byte[] name) {
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Name that && parent == that.parent && mount == that.mount
-                    && Arrays.equals(name, that.name);
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode((parent * 31 + mount) * 0x9E3779B97F4A7C15L) + Arrays.hashCode(name);
-        }
-    }
-
-    /** The directory to which a name led from version {@code from} to version {@code readAt}. */
-    private record Directory(long inode, long from, long readAt, @Nullable Access access) {
-        /** Returns an entry that is valid at no version. */
-        static Directory hint(long inode) {
-            return new Directory(inode, Long.MAX_VALUE, 0, null);
-        }
-    }
-
-    /** The mode, owner and group of a directory, and its effective access ACL. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Access(Attributes attributes, byte @Nullable [] acl) {
         boolean permits(Identity who, int wanted) {
             return Permissions.permits(who, attributes, wanted, _ -> acl);
@@ -66,29 +47,48 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
         private int bytes() {
             return ACCESS_BYTES + (acl == null ? 0 : acl.length);
         }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Access that && attributes.mode() == that.attributes.mode()
+                    && attributes.uid() == that.attributes.uid() && attributes.gid() == that.attributes.gid()
+                    && Arrays.equals(acl, that.acl);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(attributes.mode(), attributes.uid(), attributes.gid(), Arrays.hashCode(acl));
+        }
     }
 
     private final TxnRunner runner;
-    private final BoundedCache<Name, Directory> directories;
+    /** The value of an entry is the directory's number. */
+    private final NameTable table;
+    private final BoundedCache<Access, Long> accessNumbers;
+    private final BoundedCache<Long, Access> accesses;
+    /** Numbers are never reused, so that of evicted permissions only causes a miss. */
+    private final AtomicLong lastAccessNumber = new AtomicLong();
 
     /** Creates a cache with a memory limit, which it raises to at least 7 MiB. */
     DirectoryCache(TxnRunner runner, long limitBytes) {
+        long bytes = Math.max(limitBytes, MIN_BYTES);
         this.runner = runner;
-        this.directories = BoundedCache.sharded(Math.max(limitBytes, MIN_BYTES), (name, directory) -> ENTRY_BYTES
-                + name.name.length + (directory.access == null ? 0 : directory.access.bytes()));
+        this.table = new NameTable(bytes - 2 * (bytes / ACCESS_SHARE));
+        this.accessNumbers = new BoundedCache<>(bytes / ACCESS_SHARE, (access, _) -> access.bytes());
+        this.accesses = new BoundedCache<>(bytes / ACCESS_SHARE, (_, access) -> access.bytes());
     }
 
     /** Returns the directory that has this name at {@code version} unless it has been removed, or 0 if none is cached. */
     long get(long mount, long parent, byte[] name, long version) {
-        Directory cached = directories.get(new Name(mount, parent, name));
-        return cached != null && isCurrent(mount, cached, version) ? cached.inode : 0;
+        Entry cached = table.get(mount, parent, name);
+        return cached != null && isCurrent(mount, cached.value(), cached, version) ? cached.value() : 0;
     }
 
-    private boolean isCurrent(long mount, Directory cached, long version) {
+    private boolean isCurrent(long mount, long directory, Entry cached, long version) {
         CommitLog log = runner.commitLog();
-        return cached.from <= version && (version <= cached.readAt
-                || (log.lastChange(Topic.ofPathComponent(mount, cached.inode)) <= cached.readAt
-                        && !isKnownRemoved(log, mount, cached.inode, cached.readAt)));
+        return cached.from() <= version && (version <= cached.readAt()
+                || (log.lastChange(Topic.ofPathComponent(mount, directory)) <= cached.readAt()
+                        && !isKnownRemoved(log, mount, directory, cached.readAt())));
     }
 
     /** Notes that {@code txn} removes an empty directory. */
@@ -173,8 +173,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
             return;
         }
         if (isValid) {
-            directories.put(new Name(mount, found.parent(), found.name().bytes()),
-                    new Directory(found.inode(), found.version(), version, null));
+            table.put(mount, found.parent(), found.name().bytes(), new Entry(found.inode(), found.version(), version));
         } else {
             offerHint(mount, found);
         }
@@ -184,23 +183,26 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
     abstract void offerHint(long mount, Found found);
 
     void putHint(long mount, long parent, byte[] name, long directory) {
-        directories.put(new Name(mount, parent, name), Directory.hint(directory));
+        // A hint is valid at no version.
+        table.put(mount, parent, name, new Entry(directory, Long.MAX_VALUE, 0));
     }
 
     /** Returns the directory that last had this name, or 0 if none is cached. */
     long hint(long mount, long parent, byte[] name) {
-        Directory cached = directories.get(new Name(mount, parent, name));
-        return cached == null ? 0 : cached.inode;
+        Entry cached = table.get(mount, parent, name);
+        return cached == null ? 0 : cached.value();
     }
 
     /** Returns the permissions of a directory that exists in the view of {@code reads}. */
     Access access(NamespaceReads reads, long directory) {
-        Name name = new Name(reads.mount, directory, ITSELF);
         long version = reads.view.version();
         boolean isCommitted = !isChangedBy(reads, directory);
-        Directory cached = isCommitted ? directories.get(name) : null;
-        if (cached != null && cached.access != null && isCurrent(reads.mount, cached, version)) {
-            return cached.access;
+        Entry cached = isCommitted ? table.get(reads.mount, directory, ITSELF) : null;
+        Access known = cached != null && isCurrent(reads.mount, directory, cached, version)
+                ? accesses.get(cached.value())
+                : null;
+        if (known != null) {
+            return known;
         }
         NamespaceReads.FoundInode found = reads.inode(directory);
         if (found == null) {
@@ -210,9 +212,17 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
         Access access = new Access(attributes, Permissions.acl(reads, attributes));
         if (isCommitted) {
             long changed = runner.commitLog().lastChange(Topic.ofPathComponent(reads.mount, directory));
-            directories.put(name, new Directory(directory, Math.min(changed, version), version, access));
+            table.put(reads.mount, directory, ITSELF, new Entry(numberOf(access), Math.min(changed, version), version));
         }
         return access;
+    }
+
+    private long numberOf(Access access) {
+        Long known = accessNumbers.get(access);
+        long number = known != null ? known : lastAccessNumber.incrementAndGet();
+        accessNumbers.put(access, number);
+        accesses.put(number, access);
+        return number;
     }
 
     /**

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class DirectoryCacheTest {
     private static final long MOUNT = 1;
     private static final long VERSION = 1;
-    private static final int IN_SMALLEST_CACHE = 1 << 16;
-    private static final int DIRECTORIES = 300_000;
+    private static final int IN_SMALLEST_CACHE = (7 << 20) / (NameTable.HEADER_BYTES + 1);
+    private static final int DIRECTORIES = 500_000;
     private static final FileName SHORT = FileName.of("d");
 
     private final NamespaceUnderTest t = NamespaceUnderTest.open();
@@ -51,8 +51,9 @@ class DirectoryCacheTest {
     void theCacheGrowsOnlyWithinItsLimit() {
         assertTrue(cachedAfterFilling(0, SHORT) <= IN_SMALLEST_CACHE);
         long cached = cachedAfterFilling(16 << 20, SHORT);
-        assertTrue(cached > IN_SMALLEST_CACHE && cached < DIRECTORIES / 2, () -> cached + " directories are cached");
-        assertTrue(cachedAfterFilling(16 << 20, FileName.of("d".repeat(255))) <= IN_SMALLEST_CACHE);
+        assertTrue(cached > (16 << 20) / 55 && cached < (16 << 20) / NameTable.HEADER_BYTES,
+                () -> cached + " directories are cached");
+        assertTrue(cachedAfterFilling(16 << 20, FileName.of("d".repeat(255))) <= (16 << 20) / 255);
     }
 
     @Test
@@ -62,7 +63,7 @@ class DirectoryCacheTest {
             put(cache, parent, SHORT);
             assertTrue(isCached(cache, 0, SHORT));
         }
-        LongStream.range(1, 20L * IN_SMALLEST_CACHE).forEach(parent -> put(cache, parent, SHORT));
+        LongStream.range(1, 5L * IN_SMALLEST_CACHE).forEach(parent -> put(cache, parent, SHORT));
         assertEquals(0, cache.get(MOUNT, 0, SHORT.bytes(), VERSION));
     }
 }
