@@ -11,6 +11,8 @@ import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.RowCache;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -23,7 +25,11 @@ import java.util.function.LongFunction;
 
 /** A view, and a buffer of writes laid over it, which nobody commits. Not thread-safe. */
 class BufferedTxn implements Txn {
+    private static final int MAX_PREFETCHED_BYTES = 256 << 10;
+
     private View view;
+    /** The view with the rows of {@link #prefetch}, or null. */
+    private RowCache prefetched;
     final WriteBuffer buffer = new WriteBuffer();
     /** The writes that reads see: the buffer, or in a {@linkplain #freeze frozen view} those of another transaction. */
     private BufferedWrites visible = buffer;
@@ -107,6 +113,7 @@ class BufferedTxn implements Txn {
         byte[] changed = deferred.beforeMove(newer.view);
         if (changed == null) {
             view = newer.view;
+            prefetched = null;
         }
         return changed;
     }
@@ -154,16 +161,47 @@ class BufferedTxn implements Txn {
         requireOpen();
         WriteBuffer.Change own = visible.get(key);
         if (own == null) {
-            return recent.value(view, key);
+            return recent.value(source(), key);
         }
         return own.over(beneath(own, key));
+    }
+
+    private View source() {
+        return prefetched == null ? view : prefetched;
+    }
+
+    @Override
+    public void prefetch(Span span, int maxRows) {
+        requireOpen();
+        List<byte[]> keys = new ArrayList<>();
+        List<Versioned> found = new ArrayList<>();
+        byte[] end = span.to();
+        try (Rows rows = view.scan(span.from(), end, false)) {
+            for (int bytes = 0; rows.next(); bytes += found.getLast().value().length) {
+                if (keys.size() == maxRows || bytes > MAX_PREFETCHED_BYTES) {
+                    end = rows.key();
+                    break;
+                }
+                keys.add(rows.key());
+                found.add(new Versioned(rows.value(), rows.version()));
+            }
+        }
+        if (prefetched == null) {
+            prefetched = new RowCache(view);
+        }
+        prefetched.put(new RowCache.Segment(span.from(), end, keys, found));
+    }
+
+    @Override
+    public void dropPrefetched() {
+        prefetched = null;
     }
 
     private byte[] beneath(WriteBuffer.Change own, byte[] key) {
         if (own.replaces()) {
             return null;
         }
-        return own.beneath() == null ? recent.value(view, key) : own.beneath().value(recent, view, key);
+        return own.beneath() == null ? recent.value(source(), key) : own.beneath().value(recent, source(), key);
     }
 
     @Override
@@ -192,7 +230,7 @@ class BufferedTxn implements Txn {
     public Versioned getVersioned(byte[] key) {
         requireOpen();
         WriteBuffer.Change own = visible.get(key);
-        return own == null || !own.shows() ? recent.read(view, key) : over(own, beneath(own, key));
+        return own == null || !own.shows() ? recent.read(source(), key) : over(own, beneath(own, key));
     }
 
     @Override
@@ -221,7 +259,7 @@ class BufferedTxn implements Txn {
         requireOpen();
         byte[] start = from.clone();
         byte[] end = to == null ? null : to.clone();
-        return new MergedRows(view.scan(start, end, reverse), visible, start, end, reverse);
+        return new MergedRows(source().scan(start, end, reverse), visible, start, end, reverse);
     }
 
     @Override

@@ -130,6 +130,12 @@ public interface Txn extends View, AutoCloseable {
      */
     default void reserveMemory(MemoryPool pool, long moreBytes) {}
 
+    /** Reads the first stored rows of a span with one scan, so that later reads of them are served from memory. It changes no result. */
+    default void prefetch(Span span, int maxRows) {}
+
+    /** Frees the rows of {@link #prefetch}. */
+    default void dropPrefetched() {}
+
     /** Returns null if all writes must stay in memory. */
     default @Nullable Spillable spillable() {
         return null;

@@ -48,7 +48,7 @@ class SiblingBatchTest {
     @Tag(Tier.SYSTEM)
     void randomChangesHaveTheSameOutcomeTogetherAsOneByOne() {
         TestSeed.check(getClass(), random -> {
-            for (int round = Tier.size(2, 100); round > 0; round--) {
+            for (int round = Tier.size(6, 100); round > 0; round--) {
                 long seed = random.nextLong();
                 assertEquals(history(seed, false), history(seed, true));
             }
@@ -77,7 +77,7 @@ class SiblingBatchTest {
                     for (int batch = 0; batch < 2; batch++) {
                         List<Mutation> mutations = files.isEmpty() || random.nextInt(3) == 0
                                 ? randomCreates(random, directory)
-                                : randomTags(random, files);
+                                : random.nextInt(3) == 0 ? randomUpdates(random, files) : randomTags(random, files);
                         history.add(apply(txn, mutations, together));
                     }
                     txn.commit();
@@ -122,6 +122,21 @@ class SiblingBatchTest {
                     new byte[]{(byte) random.nextInt()}, mode));
         }
         return tags;
+    }
+
+    /** Resizes consecutive or repeated files, or removes an extended attribute that they may lack. */
+    private static List<Mutation> randomUpdates(Random random, List<Entry> files) {
+        List<Mutation> updates = new ArrayList<>();
+        boolean removes = random.nextInt(4) == 0;
+        for (int left = 1 + random.nextInt(30), at = random.nextInt(files.size()); left > 0; left--) {
+            at = Math.min(at + (removes ? 1 : random.nextInt(3)), files.size() - 1);
+            long inode = files.get(at).inode();
+            updates.add(removes
+                    ? new Mutation.RemoveXattr(MOUNT, inode, XattrName.of("user.0"))
+                    : new Mutation.SetAttr(MOUNT, inode, 0600, random.nextInt(2), null, (long) random.nextInt(100), null,
+                            null, null));
+        }
+        return updates;
     }
 
     private static Object apply(NamespaceTxn txn, List<Mutation> mutations, boolean together) {

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.exec.read.SiblingRows;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consecutive steps that create files in one directory, or that set extended attributes on its files. Such a batch reads the directory once and
  * updates its counters once. The outcome equals that of the single steps, because a batch that is rejected is undone and repeated step by step.
+ *
+ * <p>Steps that change the attributes of such files, or remove their extended attributes, always run one by one. They only share a prefetch.
  */
 public final class SiblingBatch {
     private static final int MIN_STEPS = 3;
+    private static final int MIN_PREFETCHED_STEPS = 8;
     /** A large transaction can spill its writes only between two batches. */
     private static final int MAX_STEPS = 256;
 
@@ -45,6 +49,10 @@ public final class SiblingBatch {
             }
             List<S> batch = steps.subList(from, to);
             List<MutationResult> applied = null;
+            if (batch.getFirst() instanceof Mutation.SetAttr || batch.getFirst() instanceof Mutation.RemoveXattr) {
+                applyPrefetched(changes, batch, single);
+                continue;
+            }
             if (batch.size() >= MIN_STEPS) {
                 beforeBatch.run();
                 applied = tryApply(changes, batch);
@@ -57,6 +65,32 @@ public final class SiblingBatch {
         }
     }
 
+    private static <S extends Operation> void applyPrefetched(ChangeSet changes, List<S> batch,
+            Consumer<? super S> single) {
+        // The first step reports a mount that is missing or not permitted.
+        single.accept(batch.getFirst());
+        List<S> rest = batch.subList(1, batch.size());
+        try {
+            // A cluster has prefetched the rows by key.
+            if (rest.size() >= MIN_PREFETCHED_STEPS && changes.txn.remote() == null) {
+                SiblingRows.prefetch(changes.txn, changes.on(batch.getFirst().mount()).reads,
+                        rest.stream().map(SiblingBatch::changedInode).toList());
+            }
+            rest.forEach(single);
+        } finally {
+            changes.txn.dropPrefetched();
+        }
+    }
+
+    /** Returns the inode of a step that is worth a prefetch, or 0. */
+    private static long changedInode(Operation step) {
+        return switch (step) {
+            case Mutation.SetAttr set -> set.inode();
+            case Mutation.RemoveXattr remove -> remove.inode();
+            default -> 0;
+        };
+    }
+
     /** Returns the inode group that a step changes, or 0 if the step cannot be in a batch. */
     private static long groupOf(Operation step) {
         if (step instanceof Mutation.Create create && create.parent() > 0 && Inodes.mayBeDirectory(create.parent())
@@ -67,7 +101,8 @@ public final class SiblingBatch {
                 && set.name() != null && !PosixAcl.isAcl(set.name())) {
             return Inodes.group(set.inode());
         }
-        return 0;
+        long inode = changedInode(step);
+        return inode > 0 && !Inodes.mayBeDirectory(inode) ? Inodes.group(inode) : 0;
     }
 
     private static boolean areSiblings(Operation first, Operation next, long group) {
