@@ -31,7 +31,8 @@ final class ServerCpu {
         List<ProcessHandle> all = ProcessHandle.allProcesses().toList();
         Set<ProcessHandle> users = all.stream().filter(process -> uses(process, absolute, argument))
                 .filter(process -> !process.equals(ProcessHandle.current())).collect(Collectors.toSet());
-        all.stream().filter(process -> users.contains(process) || process.parent().filter(users::contains).isPresent()).forEach(process -> cpu.before.put(process, Duration.ZERO));
+        all.stream().filter(process -> users.contains(process) || process.parent().filter(users::contains).isPresent())
+                .forEach(process -> cpu.before.put(process, Duration.ZERO));
         return cpu;
     }
 

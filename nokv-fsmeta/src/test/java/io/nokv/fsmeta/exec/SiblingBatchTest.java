@@ -133,7 +133,8 @@ class SiblingBatchTest {
             long inode = files.get(at).inode();
             updates.add(removes
                     ? new Mutation.RemoveXattr(MOUNT, inode, XattrName.of("user.0"))
-                    : new Mutation.SetAttr(MOUNT, inode, 0600, random.nextInt(2), null, (long) random.nextInt(100), null,
+                    : new Mutation.SetAttr(MOUNT, inode, 0600, random.nextInt(2), null, (long) random.nextInt(100),
+                            null,
                             null, null));
         }
         return updates;

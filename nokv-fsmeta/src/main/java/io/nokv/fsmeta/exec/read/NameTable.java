@@ -252,7 +252,8 @@ final class NameTable {
         /** Frees a slot, and moves later ones back so that no free slot separates a record from its home. */
         private void unlink(int index) {
             int free = index;
-            for (int i = next(free, slots); slots[i] != 0 && Math.floorMod(i - free, slots.length) < MAX_PROBES; i = next(i, slots)) {
+            for (int i = next(free, slots); slots[i] != 0
+                    && Math.floorMod(i - free, slots.length) < MAX_PROBES; i = next(i, slots)) {
                 int home = home(hashAt(offsetOf(slots[i])), slots);
                 if (Math.floorMod(i - home, slots.length) >= Math.floorMod(i - free, slots.length)) {
                     slots[free] = slots[i];
