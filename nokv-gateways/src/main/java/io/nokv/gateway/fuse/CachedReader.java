@@ -2,7 +2,6 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.content.ContentReader;
 import io.nokv.content.MissingBytesException;
-import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -14,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * parallel and fetch only their range. Thread-safe.
  */
 final class CachedReader {
+    /** The source of the readers of one file. */
+    interface Opener {
+        /** Opens the content that belongs to these attributes, or a later one. */
+        ContentReader open(Attributes file) throws IOException;
+    }
+
     /** The kernel's requests for a sequential read overtake each other by less than this. */
     private static final int REORDERING_BYTES = 1 << 20;
 
@@ -24,25 +29,25 @@ final class CachedReader {
     private long randomEnd = -1;
 
     /** Returns {@code length} bytes of the stored file, or fewer at its end. */
-    byte[] read(MountContents contents, Attributes file, long offset, int length) throws IOException {
+    byte[] read(Opener opener, Attributes file, long offset, int length) throws IOException {
         try {
-            return readOnce(contents, file, offset, length);
+            return readOnce(opener, file, offset, length);
         } catch (MissingBytesException | NamespaceException e) {
             if (e instanceof NamespaceException rejected && rejected.reason() != Reason.VERSION_TOO_OLD) {
                 throw e;
             }
             close(); // The extents may be older than the retention period.
-            return readOnce(contents, file, offset, length);
+            return readOnce(opener, file, offset, length);
         }
     }
 
-    private byte[] readOnce(MountContents contents, Attributes file, long offset, int length) throws IOException {
+    private byte[] readOnce(Opener opener, Attributes file, long offset, int length) throws IOException {
         ContentReader current;
         byte[] bytes;
         synchronized (this) {
             if (reader == null || version != file.version()) {
                 close();
-                reader = contents.read(file.inode(), 0);
+                reader = opener.open(file);
                 version = file.version();
             }
             current = reader;

@@ -49,7 +49,7 @@ final class Errno {
 
     static int of(NamespaceException e) {
         return switch (e.reason()) {
-            case NOT_FOUND, MOUNT_NOT_FOUND, SNAPSHOT_NOT_FOUND -> ENOENT;
+            case NOT_FOUND, SNAPSHOT_NOT_FOUND -> ENOENT;
             case ALREADY_EXISTS -> EEXIST;
             case NOT_A_DIRECTORY -> ENOTDIR;
             case IS_A_DIRECTORY -> EISDIR;
@@ -60,7 +60,8 @@ final class Errno {
             case TOO_MANY_LINKS -> EMLINK;
             case TOO_MANY_SYMLINKS -> ELOOP;
             case QUOTA_EXCEEDED -> EDQUOT;
-            case NOT_PERMITTED, NOT_AUTHENTICATED, PERMISSION_DENIED -> EACCES;
+            // A mount disappears only for a user who has lost all privileges in it. readdir(3) takes ENOENT for the end of a listing.
+            case MOUNT_NOT_FOUND, NOT_PERMITTED, NOT_AUTHENTICATED, PERMISSION_DENIED -> EACCES;
             case OPERATION_NOT_PERMITTED -> EPERM;
             case XATTR_NOT_FOUND -> ENODATA;
             case MOUNT_RETIRED, READ_ONLY -> EROFS;

@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.content.ContentReader;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
@@ -17,6 +18,7 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
@@ -26,6 +28,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,13 +78,32 @@ final class FileData {
         }
     }
 
+    /** Starts to read the content references of a file whose pages the kernel lacks. That call then overlaps with the one that opens the file. */
+    void prefetch(Node node, Executor executor) {
+        Attributes known = node.known();
+        FileState file = node.file();
+        if (known.size() > 0 && file.cachedVersion.get() < known.version()) {
+            file.prefetched.set(CompletableFuture.supplyAsync(() -> readable.namespace().stat(mount,
+                    EntryPath.ofInode(node.inode()), Set.of(Stat.Part.CONTENT), 0), executor));
+        }
+    }
+
+    /** Opens a reader. Prefetched references are used only if the file has not changed since they were read. */
+    private ContentReader open(FileState file, Attributes attributes) throws IOException {
+        CompletableFuture<Stat> prefetched = file.prefetched.getAndSet(null);
+        Stat stat = prefetched == null ? null : prefetched.exceptionally(_ -> null).join();
+        return stat != null && stat.entry().attributes().version() == attributes.version()
+                ? readable.read(stat)
+                : readable.read(attributes.inode(), 0);
+    }
+
     /** Returns {@code length} bytes, or fewer at the end of the file. */
     byte[] read(Node node, long handle, long offset, int length) throws IOException {
         FileState file = node.file();
         requireCurrent(file.handle(handle));
         file.lock.readLock().lock();
         try {
-            byte[] bytes = file.reader.read(readable, node.known(), offset, length);
+            byte[] bytes = file.reader.read(attributes -> open(file, attributes), node.known(), offset, length);
             WriteBatch pending = file.pending;
             if (pending != null) {
                 // The array stays zero between the stored size and a pending write beyond it.

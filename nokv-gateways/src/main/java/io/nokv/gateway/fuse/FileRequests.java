@@ -81,6 +81,9 @@ final class FileRequests implements KernelMount.FileSystem {
     private void open(Request r) {
         Node node = inodes.get(r.inode());
         boolean writes = (r.nextInt() & O_ACCMODE) != 0;
+        if (!writes) {
+            data.prefetch(node, kernel::runLater);
+        }
         kernel.answerLater(r, out -> {
             long handle = files.open(node, writes);
             cache.advance(node, node.known().version());

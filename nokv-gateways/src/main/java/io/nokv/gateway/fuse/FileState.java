@@ -1,9 +1,12 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.FileLock;
+import io.nokv.fsmeta.api.Stat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,8 @@ final class FileState {
     @Nullable
     WriteBatch pending;
     final CachedReader reader = new CachedReader();
+    /** The read of the content references that an open has started, until the first read of the file takes it. */
+    final AtomicReference<@Nullable CompletableFuture<Stat>> prefetched = new AtomicReference<>();
     /** A version at which the content consisted of extents. Guarded by {@link #lock}. */
     long extentsVersion = -1;
 

@@ -5,11 +5,13 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.RetryingNamespace;
+import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /** A directory of a namespace, mounted as a file system. Thread-safe. */
@@ -85,7 +87,23 @@ public final class FuseMount implements AutoCloseable {
         }
     }
 
-    /** Returns whether the file system is read-only, because the user may not write the mount. */
+    /**
+     * Mounts a snapshot read-only. It never writes to the server. The caller closes {@code contents} after the result.
+     *
+     * @param stopRetries ends the retries of {@code namespace}, so that an outage does not delay the unmount
+     */
+    public static FuseMount mount(Namespace namespace, Runnable stopRetries, ServedSnapshot snapshot,
+            MountContents contents, Path mountPoint) throws IOException {
+        SnapshotLease lease = new SnapshotLease(namespace, snapshot);
+        SnapshotFiles files = new SnapshotFiles(namespace, snapshot, contents, lease);
+        KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + snapshot.mount() + "@" + snapshot.version(),
+                snapshot.root().inode(), true);
+        kernel.serve(files);
+        lease.start(ServedSnapshot.CHECK_INTERVAL, () -> files.invalidate(kernel));
+        return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);
+    }
+
+    /** Returns whether the file system is read-only, because it is a snapshot or the user may not write the mount. */
     public boolean isReadOnly() {
         return isReadOnly;
     }

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
@@ -99,9 +100,22 @@ final class Inodes {
             return node.saw(namespace.getAttr(mount, inode, 0));
         } catch (NamespaceException e) {
             if (e.reason() == Reason.NOT_FOUND) {
+                requireAccess();
                 return node.remove(); // by another client
             }
             throw e;
+        }
+    }
+
+    /**
+     * Checks that an inode is missing because it was removed. The server also reports the inodes that it hides from the user as missing.
+     *
+     * @throws NamespaceException NOT_PERMITTED if the user sees neither the mounted directory nor the whole mount
+     */
+    void requireAccess() {
+        if (namespace.batchGetAttr(mount, List.of(root, Namespace.ROOT_INODE), 0).stream().allMatch(Objects::isNull)) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "the user no longer has a privilege on the directory "
+                    + root + " of mount " + mount);
         }
     }
 

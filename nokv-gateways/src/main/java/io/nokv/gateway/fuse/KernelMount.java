@@ -24,9 +24,14 @@ final class KernelMount implements AutoCloseable {
         /** False when there is no answer to this kind of request. Throws what {@link Errno} knows numbers for. */
         boolean answer(Request request) throws IOException;
 
-        /** Returns whether the kernel may cache names. Only then does a listing with attributes save lookups. */
-        default boolean cachesNames() {
-            return false;
+        /** Returns the flags of INIT that enable listings with attributes. Those save lookups only if the kernel may cache names. */
+        default int listingFlags() {
+            return 0;
+        }
+
+        /** Returns the number of requests that are served at once. */
+        default int threads() {
+            return THREADS;
         }
     }
 
@@ -53,7 +58,6 @@ final class KernelMount implements AutoCloseable {
             | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
             | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.HANDLE_KILLPRIV_V2
             | Protocol.SETXATTR_EXT;
-    private static final int LISTED_ATTRIBUTES = Protocol.DO_READDIRPLUS | Protocol.READDIRPLUS_AUTO;
     private static final int LOCKS = Protocol.POSIX_LOCKS | Protocol.FLOCK_LOCKS;
 
     private final String directory;
@@ -106,7 +110,7 @@ final class KernelMount implements AutoCloseable {
     }
 
     void serve(FileSystem files) {
-        for (int i = 0; i < THREADS; i++) {
+        for (int i = 0; i < files.threads(); i++) {
             threads.add(Thread.ofPlatform().daemon().name("fuse-" + i).start(() -> answerRequests(files)));
         }
     }
@@ -202,8 +206,9 @@ final class KernelMount implements AutoCloseable {
         }
         ByteBuffer out = request.answer();
         out.putInt(Protocol.MAJOR).putInt(Protocol.MINOR).putInt(readAhead)
-                .putInt(offered & (WANTED | (isReadOnly ? 0 : LOCKS) | (files.cachesNames() ? LISTED_ATTRIBUTES : 0)));
-        out.putShort((short) THREADS).putShort((short) THREADS).putInt(MOST_PAGES * PAGE_BYTES).putInt(1);
+                .putInt(offered & (WANTED | (isReadOnly ? 0 : LOCKS) | files.listingFlags()));
+        out.putShort((short) files.threads()).putShort((short) files.threads()).putInt(MOST_PAGES * PAGE_BYTES)
+                .putInt(1);
         out.putShort((short) MOST_PAGES).putShort((short) 0).put(new byte[32]);
     }
 

@@ -59,8 +59,9 @@ final class Listing {
                     : putNames(out, directory, namespace.readDir(mount, directory, after, most, 0)));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
-                throw e; // else removed by another client, and so empty
+                throw e;
             }
+            inodes.requireAccess(); // Otherwise another client has removed the directory, so it is empty.
         }
     }
 
@@ -70,7 +71,7 @@ final class Listing {
         long cookie = 0;
         for (NamePage.Item item : items) {
             byte[] name = item.name().bytes();
-            if (out.remaining() < align(ITEM_BYTES + name.length)) {
+            if (!fits(out, name.length, false)) {
                 return 0;
             }
             cookie = cookies.cookie(directory, item.name());
@@ -84,7 +85,7 @@ final class Listing {
         long cookie = 0;
         for (Entry entry : page.entries()) {
             byte[] name = entry.name().bytes();
-            if (out.remaining() < Request.ENTRY_BYTES + align(ITEM_BYTES + name.length)) {
+            if (!fits(out, name.length, true)) {
                 return 0;
             }
             Attributes attributes = inodes.remember(entry.attributes());
@@ -95,8 +96,13 @@ final class Listing {
         return page.next() == null ? cookie : 0;
     }
 
-    private static boolean putDots(ByteBuffer out, long directory, long cookie, String name, boolean plus) {
-        if (out.remaining() < align(ITEM_BYTES + name.length()) + (plus ? Request.ENTRY_BYTES : 0)) {
+    /** Returns whether there is room for an entry, with {@code plus} including its attributes. */
+    static boolean fits(ByteBuffer out, int nameBytes, boolean plus) {
+        return out.remaining() >= align(ITEM_BYTES + nameBytes) + (plus ? Request.ENTRY_BYTES : 0);
+    }
+
+    static boolean putDots(ByteBuffer out, long directory, long cookie, String name, boolean plus) {
+        if (!fits(out, name.length(), plus)) {
             return false;
         }
         if (plus) {
@@ -106,7 +112,7 @@ final class Listing {
         return true;
     }
 
-    private static void putItem(ByteBuffer out, long inode, long cookie, FileType type, byte[] name) {
+    static void putItem(ByteBuffer out, long inode, long cookie, FileType type, byte[] name) {
         out.putLong(inode).putLong(cookie).putInt(name.length).putInt(Request.typeBits(type) >> 12).put(name);
         out.put(new byte[align(name.length) - name.length]);
     }

@@ -45,7 +45,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
         switch (r.opcode()) {
             case Protocol.LOOKUP -> putEntry(r, child(r));
             case Protocol.GETATTR ->
-                Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE_SECONDS).putLong(0),
+                Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0),
                         attributes(r.inode(), path(r)));
             case Protocol.MKDIR -> {
                 r.skip(8);

@@ -13,7 +13,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +24,6 @@ import java.util.List;
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     private static final int EXCLUSIVE = 0200;
-    private static final int BLOCK_BYTES = 4_096;
     /** The capacity that is reported for a blob store in S3, which has no limit. */
     private static final long BUCKET_BYTES = 1L << 50;
 
@@ -52,8 +50,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     }
 
     @Override
-    public boolean cachesNames() {
-        return !nameCache.isZero();
+    public int listingFlags() {
+        return nameCache.isZero() ? 0 : Protocol.DO_READDIRPLUS | Protocol.READDIRPLUS_AUTO;
     }
 
     @Override
@@ -113,19 +111,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             }
             case Protocol.STATFS -> putCapacity(r);
             case Protocol.GETXATTR -> getXattr(r);
-            case Protocol.LISTXATTR -> listXattrs(r);
+            case Protocol.LISTXATTR -> Xattrs.putNames(r, namespace.listXattrs(mount, r.inode(), 0));
             case Protocol.SETXATTR -> setXattr(r);
-            case Protocol.REMOVEXATTR -> inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), xattrName(r)));
-            case Protocol.FORGET -> {
-                inodes.forget(r.inode(), r.nextLong());
-                return false;
-            }
-            case Protocol.BATCH_FORGET -> {
-                int count = r.nextInt();
-                r.skip(4);
-                for (int i = 0; i < count; i++) {
-                    inodes.forget(r.nextInode(), r.nextLong());
-                }
+            case Protocol.REMOVEXATTR -> inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), Xattrs.nextName(r)));
+            case Protocol.FORGET, Protocol.BATCH_FORGET -> {
+                r.forEachForgotten(inodes::forget);
                 return false;
             }
             default -> {
@@ -211,13 +201,13 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     private void putEntry(Request r, Attributes attributes) {
         Attributes known = inodes.remember(attributes);
-        r.answerEntry(known, nameCache);
+        r.answerEntry(known, nameCache, Request.ATTRIBUTE_CACHE);
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------
 
     private static void putAttributes(Request r, Attributes attributes) {
-        Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE_SECONDS).putLong(0), attributes);
+        Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
     }
 
     private void setAttributes(Request r) throws IOException {
@@ -289,33 +279,22 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         long freeInodes = used.limitInodes() > 0
                 ? Math.max(0, used.limitInodes() - used.usedInodes())
                 : Integer.MAX_VALUE;
-        r.answer().putLong(total / BLOCK_BYTES).putLong(free / BLOCK_BYTES).putLong(free / BLOCK_BYTES)
-                .putLong(used.usedInodes() + freeInodes).putLong(freeInodes).putInt(BLOCK_BYTES)
-                .putInt(FileName.MAX_BYTES).putInt(BLOCK_BYTES).put(new byte[28]);
+        r.answerCapacity(total, free, used.usedInodes() + freeInodes, freeInodes);
     }
 
     // ---- extended attributes ------------------------------------------------------------------------------------
 
-    /** ACLs would have to be enforced. */
-    private static XattrName xattrName(Request r) {
-        byte[] name = r.nextString();
-        if (new String(name, StandardCharsets.ISO_8859_1).startsWith("system.")) {
-            throw new Errno.Refusal(Errno.EOPNOTSUPP);
-        }
-        return XattrName.of(name);
-    }
-
     private void getXattr(Request r) {
         int room = r.nextInt();
         r.skip(4);
-        XattrName name = xattrName(r);
+        XattrName name = Xattrs.nextName(r);
         Node node = inodes.get(r.inode());
         boolean ofCapability = name.equals(Inodes.CAPABILITY); // asked for before each file is written to
         if (ofCapability && !node.mayBeCapable()) {
             throw new Errno.Refusal(Errno.ENODATA);
         }
         try {
-            putOrMeasure(r, room, namespace.getXattr(mount, r.inode(), name, 0));
+            Xattrs.put(r, room, namespace.getXattr(mount, r.inode(), name, 0));
         } catch (NamespaceException e) {
             if (ofCapability && e.reason() == Reason.XATTR_NOT_FOUND) {
                 node.mayBeCapable(false);
@@ -324,32 +303,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
     }
 
-    private void listXattrs(Request r) {
-        int room = r.nextInt();
-        ByteBuffer names = ByteBuffer.allocate(1 << 20);
-        for (Xattr xattr : namespace.listXattrs(mount, r.inode(), 0)) {
-            names.put(xattr.name().bytes()).put((byte) 0);
-        }
-        byte[] all = new byte[names.position()];
-        names.flip().get(all);
-        putOrMeasure(r, room, all);
-    }
-
-    private static void putOrMeasure(Request r, int room, byte[] value) {
-        if (room == 0) {
-            r.answer().putInt(value.length).putInt(0);
-        } else if (value.length > room) {
-            throw new Errno.Refusal(Errno.ERANGE);
-        } else {
-            r.answer().put(value);
-        }
-    }
-
     private void setXattr(Request r) {
         int size = r.nextInt();
         int flags = r.nextInt();
         r.skip(8);
-        XattrName name = xattrName(r);
+        XattrName name = Xattrs.nextName(r);
         Mutation.XattrMode how = switch (flags) {
             case 0 -> Mutation.XattrMode.ANY;
             case 1 -> Mutation.XattrMode.CREATE;

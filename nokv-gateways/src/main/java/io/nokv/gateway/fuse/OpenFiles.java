@@ -179,6 +179,7 @@ final class OpenFiles {
             return;
         }
         file.reader.close();
+        file.prefetched.set(null);
         if (id == 0) {
             return;
         }

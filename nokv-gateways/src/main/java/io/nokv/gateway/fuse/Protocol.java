@@ -76,6 +76,7 @@ final class Protocol {
     static final int WRITE_CACHE = 1;
     static final int WRITE_KILL_SUIDGID = 1 << 2;
     static final int OPEN_KEEP_CACHE = 1 << 1;
+    static final int OPEN_CACHE_DIR = 1 << 3;
 
     // Messages that nobody asked for.
     static final int NOTIFY_INVAL_INODE = 2;

@@ -6,6 +6,8 @@ import io.nokv.fsmeta.api.FileType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request of the kernel and the answer to it, which share one buffer: what is asked is read before the answer begins. The kernel calls
@@ -16,10 +18,11 @@ final class Request {
     static final int ANSWER_HEADER_BYTES = 16;
     static final int ENTRY_BYTES = 128;
     /** How long the kernel caches attributes that neither a lookup nor the watch refreshes. */
-    static final long ATTRIBUTE_CACHE_SECONDS = 10;
+    static final Duration ATTRIBUTE_CACHE = Duration.ofSeconds(10);
     private static final long KERNEL_ROOT = 1;
     private static final long SECOND = 1_000_000_000L;
     private static final int BLOCK_BYTES = 64 << 10;
+    private static final int CAPACITY_BLOCK_BYTES = 4_096;
 
     private final ByteBuffer buffer;
     private final long root;
@@ -113,6 +116,19 @@ final class Request {
         return bytes;
     }
 
+    /** Passes each inode of a FORGET or BATCH_FORGET to {@code action}, with the number of lookups that the kernel has forgotten. */
+    void forEachForgotten(BiConsumer<Long, Long> action) {
+        if (opcode == Protocol.FORGET) {
+            action.accept(inode, nextLong());
+            return;
+        }
+        int count = nextInt();
+        skip(4);
+        for (int i = 0; i < count; i++) {
+            action.accept(nextInode(), nextLong());
+        }
+    }
+
     /** The next bytes themselves, good until the answer begins. */
     ByteBuffer next(int count) {
         return buffer.slice(buffer.position(), count);
@@ -135,18 +151,31 @@ final class Request {
         return length;
     }
 
+    /** Replies to STATFS. */
+    void answerCapacity(long totalBytes, long freeBytes, long totalInodes, long freeInodes) {
+        long free = freeBytes / CAPACITY_BLOCK_BYTES;
+        answer().putLong(Math.ceilDiv(totalBytes, CAPACITY_BLOCK_BYTES)).putLong(free).putLong(free)
+                .putLong(totalInodes).putLong(freeInodes).putInt(CAPACITY_BLOCK_BYTES).putInt(FileName.MAX_BYTES)
+                .putInt(CAPACITY_BLOCK_BYTES).put(new byte[28]);
+    }
+
     /** Answers with an entry, which can be the root. */
-    void answerEntry(Attributes attributes, Duration nameCache) {
+    void answerEntry(Attributes attributes, Duration nameCache, Duration attributeCache) {
         ByteBuffer out = answer();
-        putEntry(out, attributes, nameCache);
+        putEntry(out, attributes, nameCache, attributeCache);
         out.putLong(ANSWER_HEADER_BYTES, kernelNumber(attributes.inode(), root));
     }
 
     /** Puts that the name leads to an inode other than the root, or with null that it does not exist. */
-    static void putEntry(ByteBuffer out, Attributes attributes, Duration nameCache) {
+    static void putEntry(ByteBuffer out, @Nullable Attributes attributes, Duration nameCache) {
+        putEntry(out, attributes, nameCache, ATTRIBUTE_CACHE);
+    }
+
+    static void putEntry(ByteBuffer out, @Nullable Attributes attributes, Duration nameCache, Duration attributeCache) {
         out.putLong(attributes == null ? 0 : attributes.inode());
         out.putLong(0); // generation: inode numbers are never used again
-        out.putLong(nameCache.toSeconds()).putLong(ATTRIBUTE_CACHE_SECONDS).putInt(nameCache.toNanosPart()).putInt(0);
+        out.putLong(nameCache.toSeconds()).putLong(attributeCache.toSeconds()).putInt(nameCache.toNanosPart())
+                .putInt(0);
         if (attributes == null) {
             out.put(new byte[88]);
         } else {

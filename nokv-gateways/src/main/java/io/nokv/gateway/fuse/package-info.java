@@ -8,6 +8,7 @@
  *  FileRequests                the requests about open files: OpenFiles, FileData, WriteBatch, FileLocks
  *  CacheWatch, KernelCache     the invalidation of the kernel's caches
  *  Inodes, Node, FileState     the state of the inodes that the kernel knows
+ *  SnapshotFiles               all requests of a mounted snapshot: SnapshotListing, SnapshotInodes, SnapshotLease
  * </pre>
  *
  * Many threads answer requests at once. The lock order is: the cache lock or the owners lock of a file, its read-write lock, the monitor of its node.

@@ -14,7 +14,9 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -37,26 +39,47 @@ final class BucketCalls {
         String prefix = request.query().getOrDefault("prefix", "");
         String token = request.query().getOrDefault("continuation-token", "");
         int max = Math.max(1, request.number("max-buckets", Integer.MAX_VALUE));
-        List<Entry> buckets = new ArrayList<>();
+        NavigableMap<FileName, Attributes> buckets = new TreeMap<>();
         FileName after = token.isEmpty() ? null : FileName.ofEscaped(token);
         do {
             DirPage page = root.readDirPlus(objects.mount, Namespace.ROOT_INODE, after, Namespace.MAX_PAGE, 0);
             (isConfined ? visible(page.entries()) : page.entries()).stream()
                     .filter(entry -> entry.attributes().isDirectory()
                             && entry.name().escaped().startsWith(prefix)
-                            && !entry.name().escaped().equals(Uploads.DIRECTORY))
-                    .forEach(buckets::add);
+                            && !entry.name().escaped().equals(Uploads.DIRECTORY)
+                            && !objects.snapshots.containsKey(entry.name().escaped()))
+                    .forEach(entry -> buckets.put(entry.name(), entry.attributes()));
             after = page.next();
         } while (after != null && buckets.size() <= max);
+        objects.snapshots.forEach((name, served) -> {
+            if (name.startsWith(prefix)
+                    && (token.isEmpty() || FileName.of(name).compareTo(FileName.ofEscaped(token)) > 0)
+                    && isReadable(name)) {
+                buckets.put(FileName.of(name), served.snapshot().root());
+            }
+        });
+        List<FileName> names = buckets.keySet().stream().limit(max).toList();
         Xml xml = Xml.of("ListAllMyBucketsResult").open("Owner").put("ID", objects.mount).close("Owner")
                 .open("Buckets");
-        buckets.stream().limit(max).forEach(entry -> xml.open("Bucket").put("Name", entry.name().escaped())
-                .put("CreationDate", Instant.ofEpochSecond(0, entry.attributes().createdNs())).close("Bucket"));
+        buckets.entrySet().stream().limit(max)
+                .forEach(bucket -> xml.open("Bucket").put("Name", bucket.getKey().escaped())
+                        .put("CreationDate", Instant.ofEpochSecond(0, bucket.getValue().createdNs())).close("Bucket"));
         xml.close("Buckets");
         if (buckets.size() > max) {
-            xml.put("ContinuationToken", buckets.get(max - 1).name().escaped());
+            xml.put("ContinuationToken", names.getLast().escaped());
         }
         return xml.close("ListAllMyBucketsResult");
+    }
+
+    private boolean isReadable(String snapshotBucket) {
+        try {
+            return objects.findBucket(snapshotBucket, 0) != 0;
+        } catch (S3Exception e) {
+            if (e.error() != S3Error.SNAPSHOT_RETIRED && e.error() != S3Error.ACCESS_DENIED) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private List<Entry> visible(List<Entry> entries) {
@@ -70,12 +93,16 @@ final class BucketCalls {
         return visible;
     }
 
-    void create(Answer answer, Request request, InputStream body) throws IOException {
-        String bucket = request.bucket();
+    static void requireValidName(String bucket) {
         if (!NAME.matcher(bucket).matches()) {
             throw S3Error.INVALID_BUCKET_NAME
                     .because("invalid bucket name " + bucket + "; use 3 to 63 letters a-z, digits, dots and hyphens");
         }
+    }
+
+    void create(Answer answer, Request request, InputStream body) throws IOException {
+        String bucket = request.bucket();
+        requireValidName(bucket);
         // The gateway serves every region.
         XmlElement.parse(body).requireChildren("LocationConstraint"::equals);
         // Tools create their bucket before they write, and accept only this error.

@@ -25,8 +25,7 @@ final class BucketTree {
         if (found == 0 && objects.isConfined()) {
             while (found == 0 && prefix.indexOf('/', end) >= 0) {
                 end = prefix.indexOf('/', end) + 1;
-                found = objects.directory(ObjectKey.of(prefix.substring(0, end)).path(Objects.bucketName(bucket)),
-                        version);
+                found = objects.directory(bucket, prefix.substring(0, end), version);
             }
         }
         this.directory = found != 0 ? found : objects.bucket(bucket, version);

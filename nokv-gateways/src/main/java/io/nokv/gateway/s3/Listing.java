@@ -105,7 +105,7 @@ final class Listing {
 
     private void read(BucketTree bucket) {
         boolean grouped = delimiter.equals("/");
-        version = request.version();
+        version = objects.version(request.bucket(), request.version());
         while (next != null && found.size() + commonPrefixes.size() < maxKeys) {
             int left = maxKeys - found.size() - commonPrefixes.size();
             TreePage page = bucket.list(new TreeRange(utf8(prefix), next, Bytes.EMPTY,

@@ -1,5 +1,6 @@
 package io.nokv.gateway.s3;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
@@ -8,6 +9,7 @@ import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.XattrMode;
 import io.nokv.fsmeta.api.MutationResult;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Buckets and objects as directories and files of one mount. Every change is one transaction. Thread-safe for the gateway's own user; any other user gets an instance for each request. */
 final class Objects {
@@ -39,12 +42,16 @@ final class Objects {
     final Namespace namespace;
     final String mount;
     final MountContents contents;
+    /** The buckets that serve snapshots, by name. Each hides the directory of that name. */
+    final Map<String, SnapshotBucket> snapshots;
     /** Whether the namespace is that of an access key's user. */
     private final boolean isOfUser;
     /** The result of {@link #isConfined}; null until it is known. */
     private Boolean confined;
 
-    Objects(Namespace namespace, String mount, MountContents contents, boolean isOfUser) {
+    Objects(Namespace namespace, String mount, MountContents contents, Map<String, SnapshotBucket> snapshots,
+            boolean isOfUser) {
+        this.snapshots = snapshots;
         this.namespace = namespace;
         this.mount = mount;
         this.contents = contents;
@@ -72,10 +79,32 @@ final class Objects {
         return confined;
     }
 
-    /** Returns the directory at an absolute path, or 0 if the user sees none. */
-    long directory(String path, long version) {
+    /** Returns the version at which a request that names {@code requested}, or 0, reads a bucket. */
+    long version(String bucket, long requested) {
+        SnapshotBucket served = snapshots.get(bucket);
+        return served == null ? requested : served.version(requested);
+    }
+
+    /** Returns the absolute path of a key, or of the bucket for an empty one. */
+    private EntryPath path(String bucket, String key) {
+        SnapshotBucket served = snapshots.get(bucket);
+        byte[] top = served == null
+                ? Bytes.concat(new byte[]{'/'}, bucketName(bucket).bytes())
+                : served.snapshot().path().withoutTrailingSlash().bytes();
+        String below = key.isEmpty() ? "" : "/" + ObjectKey.of(key).relativePath();
+        return EntryPath.of(Bytes.concat(top, below.getBytes(StandardCharsets.UTF_8)))
+                .with(served == null ? EntryPath.Symlinks.NONE : EntryPath.Symlinks.ALL);
+    }
+
+    /** Returns the directory of a key, or of the bucket for an empty one. Returns 0 if the user sees none. */
+    long directory(String bucket, String key, long version) {
+        return directory(path(bucket, key), version(bucket, version));
+    }
+
+    /** Returns the directory at a path, or 0 if the user sees none. */
+    long directory(EntryPath path, long version) {
         try {
-            Entry found = namespace.stat(mount, EntryPath.of(path).with(EntryPath.Symlinks.NONE), version).entry();
+            Entry found = namespace.stat(mount, path, version).entry();
             return found.attributes().isDirectory() ? found.inode() : 0;
         } catch (NamespaceException e) {
             if (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.NOT_A_DIRECTORY) {
@@ -87,14 +116,14 @@ final class Objects {
 
     /** Returns the directory of a bucket, or 0 if the user sees none. */
     long findBucket(String bucket, long version) {
-        return directory("/" + new String(bucketName(bucket).bytes(), StandardCharsets.UTF_8), version);
+        return directory(bucket, "", version);
     }
 
     /** Returns the directory of a bucket. A confined user cannot distinguish a missing bucket from a forbidden one. */
     long bucket(String bucket, long version) {
         long directory = findBucket(bucket, version);
         if (directory == 0) {
-            throw isConfined()
+            throw isConfined() || snapshots.containsKey(bucket)
                     ? S3Error.ACCESS_DENIED.because("the user has no privilege for this request in bucket " + bucket)
                     : S3Error.NO_SUCH_BUCKET.because("bucket " + bucket + " does not exist");
         }
@@ -162,11 +191,16 @@ final class Objects {
     /** @throws S3Exception NO_SUCH_KEY, NO_SUCH_VERSION or NO_SUCH_BUCKET */
     StoredObject find(String bucket, String key, long version) {
         ObjectKey name = ObjectKey.of(key);
-        StoredObject found = stat(EntryPath.of(name.path(bucketName(bucket))).with(EntryPath.Symlinks.ALL), version);
+        StoredObject found = stat(path(bucket, key).with(EntryPath.Symlinks.ALL), version(bucket, version));
         if (found != null && found.attributes().isDirectory() == name.isFolder()) {
             return found;
         }
-        requireBucket(bucket, version);
+        if (snapshots.containsKey(bucket)) {
+            // A job must not take the files of a revoked grant for missing ones. This fails unless the user sees a directory above the key.
+            var _ = new BucketTree(this, bucket, key, version);
+        } else {
+            requireBucket(bucket, version);
+        }
         throw (version == 0 ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION)
                 .because("object " + key + " does not exist");
     }
@@ -193,11 +227,29 @@ final class Objects {
             for (ContentPage page : namespace.contents().readAll(mount, inodes.subList(objects.size(), inodes.size()),
                     version)) {
                 TreePage.Item item = items.get(objects.size());
-                objects.add(StoredObject.of(item.entry().attributes(), item.xattrs(),
-                        page == null ? null : page.content(), version));
+                StoredObject target = item.entry().attributes().type() == FileType.SYMLINK
+                        ? target(EntryPath.below(item.entry().parent(), item.entry().name().bytes()), version)
+                        : null;
+                objects.add(target != null
+                        ? target
+                        : StoredObject.of(item.entry().attributes(), item.xattrs(),
+                                page == null ? null : page.content(), version));
             }
         }
         return objects;
+    }
+
+    /** Returns the object that GetObject serves for a symlink, or null if it serves none. */
+    private @Nullable StoredObject target(EntryPath symlink, long version) {
+        try {
+            StoredObject found = stat(symlink.with(EntryPath.Symlinks.ALL), version);
+            return found == null || found.attributes().isDirectory() ? null : found;
+        } catch (NamespaceException e) {
+            return switch (e.reason()) {
+                case TOO_MANY_SYMLINKS, NAME_TOO_LONG, PATH_TOO_LONG, INVALID_NAME, PERMISSION_DENIED -> null;
+                default -> throw e;
+            };
+        }
     }
 
     // ---- changes ------------------------------------------------------------------------------------------------
@@ -320,8 +372,16 @@ final class Objects {
                 if (found == null) {
                     requireBucket(bucket, 0);
                 }
-                conditions.check(found != null && found.attributes().isDirectory() == key.isFolder() ? found : null,
+                StoredObject target = found != null && found.attributes().type() == FileType.SYMLINK
+                        ? target(path, found.version())
+                        : null;
+                StoredObject served = target != null ? target : found;
+                conditions.check(served != null && served.attributes().isDirectory() == key.isFolder() ? served : null,
                         S3Error.PRECONDITION_FAILED);
+                if (target != null) {
+                    requirements(target).forEach(condition -> steps
+                            .add(new Query.Require(mount, condition.of(path.with(EntryPath.Symlinks.ALL)))));
+                }
                 requirements(found).forEach(condition -> steps.add(new Query.Require(mount, condition.of(path))));
             }
             change.accept(steps);

@@ -90,6 +90,16 @@ enum S3Call {
         return call;
     }
 
+    /** Returns whether a bucket that serves a snapshot supports the call. */
+    boolean readsSnapshots() {
+        return switch (this) {
+            case HEAD_BUCKET, GET_BUCKET_LOCATION, GET_BUCKET_VERSIONING, LIST_OBJECTS, LIST_OBJECTS_V2,
+                    LIST_OBJECT_VERSIONS, GET_OBJECT, GET_OBJECT_TAGGING ->
+                true;
+            default -> false;
+        };
+    }
+
     /** Returns whether the call reads the request body. */
     boolean hasBody() {
         return headers.contains(Groups.BODY);

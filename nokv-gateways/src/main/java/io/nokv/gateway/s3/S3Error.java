@@ -1,6 +1,6 @@
 package io.nokv.gateway.s3;
 
-/** The errors of S3's REST API that the gateway answers with. {@link #PATH_CONFLICT} is its own. {@link #NOT_IMPLEMENTED} is S3's response to a feature that a server lacks; ignoring such a header or element could lose data. */
+/** The errors of S3's REST API that the gateway answers with. {@link #PATH_CONFLICT} and {@link #SNAPSHOT_RETIRED} are its own. {@link #NOT_IMPLEMENTED} is S3's response to a feature that a server lacks; ignoring such a header or element could lose data. */
 enum S3Error {
     ACCESS_DENIED("AccessDenied", 403), BAD_DIGEST("BadDigest", 400),
     BUCKET_ALREADY_OWNED_BY_YOU("BucketAlreadyOwnedByYou", 409), BUCKET_NOT_EMPTY("BucketNotEmpty", 409),
@@ -17,7 +17,8 @@ enum S3Error {
     NOT_MODIFIED("NotModified", 304), PATH_CONFLICT("PathConflict", 409),
     PRECONDITION_FAILED("PreconditionFailed", 412), QUOTA_EXCEEDED("QuotaExceeded", 403),
     REQUEST_TIME_TOO_SKEWED("RequestTimeTooSkewed", 403), SIGNATURE_DOES_NOT_MATCH("SignatureDoesNotMatch", 403),
-    SLOW_DOWN("SlowDown", 503), WRONG_SHA256("XAmzContentSHA256Mismatch", 400);
+    SLOW_DOWN("SlowDown", 503), SNAPSHOT_RETIRED("SnapshotRetired", 410),
+    WRONG_SHA256("XAmzContentSHA256Mismatch", 400);
 
     final String code;
     final int status;

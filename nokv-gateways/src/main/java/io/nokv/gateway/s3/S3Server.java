@@ -11,6 +11,7 @@ import io.nokv.content.s3.S3RequestException;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
@@ -18,6 +19,8 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
@@ -65,12 +68,40 @@ public final class S3Server implements AutoCloseable {
      */
     public static S3Server start(Namespace namespace, String mount, MountContents contents, S3ServerOptions options)
             throws IOException {
-        Objects gateway = new Objects(namespace, mount, contents, false);
+        return start(namespace, mount, contents, options, Map.of());
+    }
+
+    /**
+     * Starts serving the mount, and snapshots of it as further, read-only buckets.
+     *
+     * @param snapshots by bucket name
+     * @throws IllegalArgumentException if a name is not valid in S3, or is the name of a directory in the mount's root
+     */
+    public static S3Server start(Namespace namespace, String mount, MountContents contents, S3ServerOptions options,
+            Map<String, ServedSnapshot> snapshots) throws IOException {
+        Map<String, SnapshotBucket> buckets = new HashMap<>();
+        snapshots.forEach((name, snapshot) -> {
+            requireFreeName(new Objects(namespace, mount, contents, Map.of(), false), name);
+            buckets.put(name, new SnapshotBucket(snapshot, namespace));
+        });
+        Objects gateway = new Objects(namespace, mount, contents, Map.copyOf(buckets), false);
         S3Server started = new S3Server(gateway, options);
         contents.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
                 () -> new Uploads(gateway, gateway).expire(agreedTime(namespace).minus(UPLOAD_LIFETIME)));
         started.server.start();
         return started;
+    }
+
+    private static void requireFreeName(Objects directories, String bucket) {
+        try {
+            BucketCalls.requireValidName(bucket);
+        } catch (S3Exception e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        if (directories.findBucket(bucket, 0) != 0) {
+            throw new IllegalArgumentException(
+                    "the directory /" + bucket + " is already a bucket; give the snapshot another bucket name");
+        }
     }
 
     public int port() {
@@ -155,7 +186,7 @@ public final class S3Server implements AutoCloseable {
         return user == null
                 ? gateway
                 : new Objects(user, gateway.mount,
-                        gateway.contents.using(user), true);
+                        gateway.contents.using(user), gateway.snapshots, true);
     }
 
     /** Returns the error for the client, which must not learn paths or addresses of the blob store. */
@@ -188,6 +219,9 @@ public final class S3Server implements AutoCloseable {
 
     private void answer(Objects objects, S3Call call, Answer answer, Request request, PayloadBody body)
             throws IOException {
+        if (objects.snapshots.containsKey(request.bucket()) && !call.readsSnapshots()) {
+            throw S3Error.ACCESS_DENIED.because("bucket " + request.bucket() + " is a snapshot, which is read-only");
+        }
         Uploads uploads = new Uploads(gateway, objects);
         BucketCalls bucketCalls = new BucketCalls(objects);
         ObjectCalls objectCalls = new ObjectCalls(objects, uploads);

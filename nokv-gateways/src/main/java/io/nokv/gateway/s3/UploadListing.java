@@ -2,6 +2,7 @@ package io.nokv.gateway.s3;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.Xattr;
@@ -82,7 +83,8 @@ final class UploadListing {
 
     private void read() {
         long version = gateway.namespace.readVersion();
-        long directory = gateway.directory("/" + Uploads.DIRECTORY, version);
+        long directory = gateway.directory(EntryPath.of("/" + Uploads.DIRECTORY).with(EntryPath.Symlinks.NONE),
+                version);
         String bucket = "/" + request.bucket() + "/";
         byte[] next = directory == 0 ? null : Bytes.EMPTY;
         while (next != null) {

@@ -46,14 +46,16 @@ final class Versions {
                 Directories.EMPTY);
         long bucket = objects.bucket(request.bucket(), PRESENT);
         List<Long> versions = new ArrayList<>(List.of(PRESENT));
-        objects.namespace.snapshots(objects.mount).stream()
+        // The bucket of a snapshot has only that version, which it lists as the latest.
+        long latest = objects.version(request.bucket(), PRESENT);
+        (latest == PRESENT ? objects.namespace.snapshots(objects.mount) : List.<SnapshotInfo>of()).stream()
                 .filter(snapshot -> snapshot.rootInode() == bucket || snapshot.rootInode() == Namespace.ROOT_INODE)
                 .map(SnapshotInfo::readVersion).sorted(Comparator.reverseOrder()).forEach(versions::add);
 
         SortedMap<byte[], List<Found>> byKey = new TreeMap<>(Bytes.ORDER);
         byte[] end = null;
         for (long version : versions) {
-            TreePage page = page(objects, bucket, range, most, version);
+            TreePage page = page(objects, bucket, range, most, version, latest);
             end = end == null || page.next() != null && Bytes.ORDER.compare(page.next(), end) < 0 ? page.next() : end;
             List<StoredObject> described = objects.describe(page.items(), page.version());
             for (int i = 0; i < described.size(); i++) {
@@ -98,10 +100,10 @@ final class Versions {
     }
 
     /** Empty for a snapshot that is older than the bucket, or was retired meanwhile. */
-    private static TreePage page(Objects objects, long bucket, TreeRange range, int most, long version) {
+    private static TreePage page(Objects objects, long bucket, TreeRange range, int most, long version, long latest) {
         try {
             return objects.namespace.listSubtree(objects.mount, bucket, range, List.of(StoredObject.LEGACY_ETAG), most,
-                    version);
+                    version == PRESENT ? latest : version);
         } catch (NamespaceException e) {
             if (version != PRESENT && (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.VERSION_TOO_OLD)) {
                 return new TreePage(List.of(), null, version);

@@ -9,6 +9,7 @@
  *  BucketCalls                  the calls on buckets: Listing, Versions, Events
  *  ObjectCalls                  the calls on one object: Download, Uploads and UploadListing (multipart), Preconditions
  *  Objects                      the changes of the namespace, one transaction each
+ *  SnapshotBucket                a snapshot that is served as a read-only bucket
  *  ObjectData                   the bytes of a new object or part, in the blob store
  * </pre>
  *

@@ -39,6 +39,11 @@ class GatewayArgumentsTest {
             fails(2, "--insecure", "s3", "--addr", address, "--key-file", keys, "--listen", "0.0.0.0");
             fails(2, "together", "s3", "--addr", address, "--key-file", keys, "--tls-cert", keys);
             fails(2, "not a directory", "fuse", keys, "--addr", address);
+            fails(2, "--name-cache", "fuse", directory.toString(), "--snapshot", "v1", "--name-cache", "1s", "--addr",
+                    address);
+            fails(2, "BUCKET=PATH@SNAPSHOT", "s3", "--addr", address, "--anonymous", "--snapshot", "v1");
+            fails(2, "repeats", "s3", "--addr", address, "--anonymous", "--snapshot", "one=/a@v1", "--snapshot",
+                    "one=/b@v1");
             String authority = SecuredServer.TLS.resolve("ca.crt").toString();
             fails(1, "NOT_AUTHENTICATED", "s3", "--addr", address, "--key-file", keys, "--sslrootcert", authority);
             fails(1, "set-storage", Stream.concat(Stream.of("s3", "--addr", address, "--key-file", keys),

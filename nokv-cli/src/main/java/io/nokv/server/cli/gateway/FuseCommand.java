@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,6 +30,9 @@ public final class FuseCommand extends GatewayCommand {
     @Option(names = "--path", paramLabel = "PATH", description = "The directory of the mount that becomes the root of the file system. Default: /.")
     private String path = "/";
 
+    @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "Mounts the directory read-only as it is in the snapshot with this label or version.")
+    private @Nullable String snapshot;
+
     @Option(names = "--name-cache", paramLabel = "TIME", converter = Millis.class, description = "How long the kernel may use a name without looking it up again. "
             + "Use it only if no other client renames or removes files, because a call can then act on the file that had the name before. Default: 0s.")
     private long nameCacheMillis;
@@ -42,6 +46,9 @@ public final class FuseCommand extends GatewayCommand {
         if (!System.getProperty("os.name").equals("Linux")) {
             throw new IOException("nokv fuse works only on Linux");
         }
+        if (snapshot != null && nameCacheMillis != 0) {
+            throw new IOException("--name-cache cannot be combined with --snapshot, whose names are always cached");
+        }
         if (!Files.isDirectory(mountPoint)) {
             throw new IOException(
                     "cannot mount on " + mountPoint + ": it is not a directory; create it, or run umount on it "
@@ -50,10 +57,17 @@ public final class FuseCommand extends GatewayCommand {
     }
 
     @Override
+    boolean writes() {
+        return snapshot == null;
+    }
+
+    @Override
     void serve(Backend backend) throws IOException, InterruptedException {
-        try (FuseMount fuse = FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
-                backend.contents(),
-                mountPoint, Duration.ofMillis(nameCacheMillis))) {
+        try (FuseMount fuse = snapshot == null
+                ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
+                        backend.contents(), mountPoint, Duration.ofMillis(nameCacheMillis))
+                : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
+                        backend.contents(), mountPoint)) {
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
             fuse.awaitUnmount();
         }

@@ -2,6 +2,7 @@ package io.nokv.server.cli.gateway;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -9,11 +10,13 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.ServedSnapshot;
 import io.nokv.server.cli.support.ClientArguments;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Millis;
+import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.S3Options;
 import io.nokv.server.cli.support.Terminal;
 import java.io.IOException;
@@ -27,7 +30,11 @@ import picocli.CommandLine.Option;
 abstract class GatewayCommand implements Callable<Integer> {
     /** The connections of a running gateway. */
     record Backend(NamespaceClientOptions options, NamespaceClient server, RetryPolicy retries, String mount,
-            MountContents contents) {}
+            MountContents contents) {
+        ServedSnapshot snapshot(String path, String name) {
+            return ServedSnapshot.resolve(server, mount, EntryPath.of(NamespacePath.bytes(path)), name);
+        }
+    }
 
     private final Terminal terminal;
 
@@ -60,8 +67,15 @@ abstract class GatewayCommand implements Callable<Integer> {
     /** Serves until the gateway ends. */
     abstract void serve(Backend backend) throws IOException, InterruptedException;
 
+    /** Returns whether the gateway changes the mount. Only then does it delete released blobs. */
+    boolean writes() {
+        return true;
+    }
+
     @Override
     public final Integer call() {
+        // Java would keep only five idle connections to the blob store, and reconnect for most concurrent reads.
+        System.getProperties().putIfAbsent("http.maxConnections", "128");
         if (timeoutMillis < 1) {
             throw new CommandFailure(ExitCode.USAGE, "--timeout must be positive");
         }
@@ -82,7 +96,7 @@ abstract class GatewayCommand implements Callable<Integer> {
                                 + " has no blob store; an administrator can set one with nokv mount set-storage");
             }
             try (MountContents contents = MountContents.open(server, mount, contentOptions)) {
-                if (!noCollect && !storage.blobStore().isEmpty() && mayCollect(server)) {
+                if (writes() && !noCollect && !storage.blobStore().isEmpty() && mayCollect(server)) {
                     contents.startCollecting();
                 }
                 serve(new Backend(options, server, retries, mount, contents));

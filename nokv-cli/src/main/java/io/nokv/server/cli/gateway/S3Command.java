@@ -1,9 +1,12 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.gateway.ServedSnapshot;
 import io.nokv.gateway.s3.KeyFile;
 import io.nokv.gateway.s3.S3Server;
 import io.nokv.gateway.s3.S3ServerOptions;
 import io.nokv.gateway.s3.UserKeys;
+import io.nokv.server.cli.support.CommandFailure;
+import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.TlsSection;
@@ -13,8 +16,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,11 +35,18 @@ import picocli.CommandLine.Option;
                 + "whose access key has signed it."}, footer = {"",
                         "Example: nokv s3 --key-file s3.key --user gateway --password-file gateway.txt"})
 public final class S3Command extends GatewayCommand {
+    /** A path may contain an @, so the snapshot follows the last one. */
+    private static final Pattern SNAPSHOT_BUCKET = Pattern.compile("([^=]+)=(/.*)@([^@]+)", Pattern.DOTALL);
+
     @Option(names = "--key-file", paramLabel = "FILE", description = "The file from which the secrets of the access keys derive.")
     private @Nullable Path keyFile;
 
     @Option(names = "--anonymous", description = "Accepts unsigned requests instead, with the privileges of the gateway's own user.")
     private boolean anonymous;
+
+    @Option(names = "--snapshot", paramLabel = "BUCKET=PATH@SNAPSHOT", description = "Also serves the directory PATH, as it is in the snapshot "
+            + "with this label or version, as a read-only bucket. Can be repeated.")
+    private List<String> snapshots = new ArrayList<>();
 
     @Option(names = "--listen", paramLabel = "ADDRESS", description = "The address to listen on. Default: 127.0.0.1.")
     private String listen = "127.0.0.1";
@@ -67,7 +84,21 @@ public final class S3Command extends GatewayCommand {
             throw new IOException("listening on " + listen
                     + " requires --key-file, --tls-cert and --tls-key; use --insecure to listen without them");
         }
+        Set<String> names = new HashSet<>();
+        for (String bucket : snapshots) {
+            if (!names.add(parseBucket(bucket).group(1))) {
+                throw new IOException("--snapshot " + bucket + " repeats a bucket name; give each snapshot its own");
+            }
+        }
         keys = keyFile == null ? null : KeyFile.read(keyFile);
+    }
+
+    private static Matcher parseBucket(String text) throws IOException {
+        Matcher bucket = SNAPSHOT_BUCKET.matcher(text);
+        if (!bucket.matches()) {
+            throw new IOException("--snapshot must be BUCKET=PATH@SNAPSHOT, such as train-v1=/train@v1, not " + text);
+        }
+        return bucket;
     }
 
     @Override
@@ -85,10 +116,18 @@ public final class S3Command extends GatewayCommand {
     }
 
     private S3Server listen(Backend backend, @Nullable ServerTls tls, @Nullable UserKeys users) throws IOException {
+        Map<String, ServedSnapshot> buckets = new HashMap<>();
+        for (String text : snapshots) {
+            Matcher bucket = parseBucket(text);
+            buckets.put(bucket.group(1), backend.snapshot(bucket.group(2), bucket.group(3)));
+        }
         try {
             return S3Server.start(backend.server(), backend.mount(), backend.contents(),
                     new S3ServerOptions(new InetSocketAddress(listen, port),
-                            tls == null ? null : tls.operators().context(), users, anonymous && !insecure));
+                            tls == null ? null : tls.operators().context(), users, anonymous && !insecure),
+                    buckets);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new IOException("cannot listen on " + new HostPort(listen, port) + ": " + e.getMessage(), e);
         }

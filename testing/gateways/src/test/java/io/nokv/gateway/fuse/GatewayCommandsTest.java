@@ -149,12 +149,26 @@ class GatewayCommandsTest {
                 assertEquals("imported and changed", get(s3, "allowed"));
                 assertTrue(Files.getFileStore(mounted).getUsableSpace() > 0);
 
+                namespace.snapshotSubtree(MOUNT, Namespace.ROOT_INODE, "v1");
                 Descriptor open = Descriptor.open(mounted.resolve("file"), Descriptor.READ_WRITE | Descriptor.APPEND);
                 open.write(", before SIGTERM");
                 assertEquals(143, processes.pop().terminate());
                 open.call("close");
                 assertEquals("through FUSE, before SIGTERM", get(s3, "file"));
                 assertEquals(List.of(), List.of(mounted.toFile().list()));
+
+                assertEquals("mounted on " + mounted + " (read-only)",
+                        start(minio.environment(), server.arguments("reader"),
+                                Jvm.nokv(), "fuse", mounted.toString(), "--addr", addresses, "--path", "/data",
+                                "--snapshot", "v1"));
+                assertEquals("through FUSE", Files.readString(mounted.resolve("file")));
+                line = start(minio.environment(), server.arguments("reader"), Jvm.nokv(), "s3", "--addr", addresses,
+                        "--port", "0", "--anonymous", "--snapshot", "data-v1=/data@v1");
+                try (S3Client snapshot = SecuredServer.s3(line.substring(line.indexOf("http://")),
+                        new SecuredServer.Key("any", "any"))) {
+                    assertEquals("through FUSE",
+                            snapshot.getObjectAsBytes(get -> get.bucket("data-v1").key("file")).asUtf8String());
+                }
             } finally {
                 stopAll();
             }

@@ -8,6 +8,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,9 +43,22 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
         Namespace server = client instanceof NamespaceClient remote ? remote.withRetries(retries) : client;
         MountContents contents = MountContents.open(server, MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
+        return of(contents, () -> FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
+                Files.createDirectories(mountPoint), nameCache, clockNanos));
+    }
+
+    static TestMount of(Path mountPoint, Namespace client, ServedSnapshot snapshot) throws IOException {
+        MountContents contents = MountContents.open(client, snapshot.mount(), ContentOptions.DEFAULT);
+        return of(contents, () -> FuseMount.mount(client, () -> {}, snapshot, contents, mountPoint));
+    }
+
+    private interface Mounting {
+        FuseMount mount() throws IOException;
+    }
+
+    private static TestMount of(MountContents contents, Mounting mounting) throws IOException {
         try {
-            return new TestMount(FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
-                    Files.createDirectories(mountPoint), nameCache, clockNanos), contents);
+            return new TestMount(mounting.mount(), contents);
         } catch (IOException e) {
             contents.close();
             assumeFalse(e.getMessage().endsWith(": errno 1"), () -> "root may not mount here: " + e.getMessage());
