@@ -24,12 +24,10 @@ os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_CONFIG_FILE=os.devnull, 
 
 
 class OneObject(http.server.BaseHTTPRequestHandler):
-    """Serves `server.data` under every key. After a HEAD request, `server.replacement` replaces it."""
+    """Serves `server.data` under every key, and records the methods of the requests."""
 
     def do_HEAD(self):
-        data = self.server.data
-        self.server.data = self.server.replacement or data
-        self.respond(200, data, data)
+        self.respond(200, self.server.data, self.server.data)
 
     def do_GET(self):
         data = self.server.data
@@ -37,17 +35,23 @@ class OneObject(http.server.BaseHTTPRequestHandler):
         if self.server.slowdowns:
             self.server.slowdowns -= 1
             self.respond(503, data, b"<Error><Code>SlowDown</Code></Error>")
-        elif self.headers.get("If-Match", self.etag(data)) != self.etag(data):
-            self.respond(412, data, b"<Error><Code>PreconditionFailed</Code></Error>")
+        elif start >= len(data):
+            self.respond(416, data, b"<Error><Code>InvalidRange</Code></Error>")
         else:
-            self.respond(206, data, data[start:end + 1])
+            self.respond(206, data, data[start:end + 1], f"bytes {start}-{min(end, len(data) - 1)}/{len(data)}")
 
     @staticmethod
     def etag(data):
         return f'"{hashlib.md5(data).hexdigest()}"'
 
-    def respond(self, status, data, body):
+    def respond(self, status, data, body, sent_range=None):
+        self.server.methods.append(self.command)
         self.send_response(status)
+        if self.server.wrong_checksums:
+            self.server.wrong_checksums -= 1
+            self.send_header("x-amz-checksum-crc32", "AAAAAA==")
+        if sent_range:
+            self.send_header("Content-Range", sent_range)
         self.send_header("ETag", self.etag(data))
         self.send_header("Last-Modified", self.date_time_string(0))
         self.send_header("Content-Length", str(len(body)))
@@ -64,7 +68,7 @@ class S3LocationTest(FileSystemCase):
     def test_reads_are_retried_and_verified(self):
         old, new, path = b"0123456789", b"abcdefghij", self.root + "/f"
         server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), OneObject)
-        server.data, server.replacement, server.slowdowns = old, None, 1
+        server.data, server.methods, server.slowdowns, server.wrong_checksums = old, [], 1, 0
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
@@ -75,8 +79,14 @@ class S3LocationTest(FileSystemCase):
             self.assertEqual(old[:5], file.read(5))
             server.data = new
             self.assertReason("CONTENT_CHANGED", file.read, 5)
-        server.data, server.replacement = old, new
         self.assertReason("CONTENT_CHANGED", fs.cat_file, path)
+        self.assertEqual(["GET"] * 4, server.methods)
+        server.data, server.slowdowns, server.methods = old, 1, []
+        self.assertEqual((old, ["GET"] * 2), (fs.cat_file(path), server.methods))
+        server.wrong_checksums, server.methods = 1, []
+        self.assertEqual((old, ["GET"] * 2), (fs.cat_file(path), server.methods))
+        for server.data in (old + b"more", old[:8], old[:3]):
+            self.assertReason("CONTENT_CHANGED", fs.cat_file, path, 5)
 
 
 # The garbage collector of each child runs on its event loop, as it can in a DataLoader's worker. A child ends like such a worker, or like a program.
@@ -125,6 +135,19 @@ class MinioTest(MountCase):
         self.assertEqual([f"blobs/blobs/{blob[:2]}/{blob}", "blobs/blobs/owner"], s3.find("blobs"))
         MountBlobStore(self.client).delete(blob)
         self.assertReason("IO_ERROR", self.fs.cat_file, self.root + "/f")
+
+    def test_after_the_first_read_of_a_bucket_a_file_takes_one_request_that_bypasses_botocore(self):
+        s3, files = self.bucket("shortcut"), {self.root + "/blob": os.urandom(9000)}
+        self.fs.pipe(files)
+        s3.call_s3("put_bucket_versioning", Bucket="shortcut", VersioningConfiguration={"Status": "Enabled"})
+        for name in ("plain", "a b+c%41", "é~=&#"):
+            written = s3.call_s3("put_object", Bucket="shortcut", Key="data/" + name, Body=name.encode())
+            s3.pipe_file("shortcut/data/" + name, b"a later version")
+            self.client.put("/" + name, Content.of_location("s3://shortcut/data/" + name, len(name.encode()), version_id=written["VersionId"]))
+            files[f"{self.root}/{name}"] = name.encode()
+        self.assertEqual(files, self.fs.cat(list(files)))
+        with mock.patch("aiobotocore.client.AioBaseClient._make_api_call", side_effect=AssertionError("botocore was called")):
+            self.assertEqual(files, self.fs.cat(list(files)))
 
     def test_a_forked_child_leaves_the_connections_of_its_parent_alone(self):
         self.bucket("forks").pipe_file("forks/data/object", b"object")

@@ -8,6 +8,7 @@ from typing import Iterable, Iterator, Sequence, TypeVar
 
 from google.protobuf.message import Message
 
+from nokv._batches import server_call
 from nokv._connection import Connection, Repeat
 from nokv._routing import Destination
 from nokv._wire import Metadata
@@ -45,8 +46,9 @@ class Calls:
               to: Destination | None = None) -> _M:
         # Any replica serves a stale read, so it stays on the node that the caller has chosen.
         is_stale = dict(self._metadata).get("nokv-max-staleness-ms", "0") != "0"
-        parsed: _M = response.FromString(self._connection.call(method, request.SerializeToString(), repeat, extra=self._metadata,
-                                                               to=None if is_stale else to))
+        with server_call():
+            parsed: _M = response.FromString(self._connection.call(method, request.SerializeToString(), repeat, extra=self._metadata,
+                                                                   to=None if is_stale else to))
         return parsed
 
     def _learn(self, to: Destination | None, directory: int) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import islice
+from typing import Callable
 
 from nokv._calls import PAGE
 from nokv.client import Client
@@ -16,7 +17,9 @@ _MAX_CACHED_ENTRIES = 100_000
 class TreeListings:
     """A reader of directories at one version. Each call also lists other directories that the walk has discovered."""
 
-    def __init__(self, client: Client, version: int, maxdepth: int | None) -> None:
+    def __init__(self, client: Client, version: int, maxdepth: int | None, on_read: Callable[[list[Entry]], None] | None = None) -> None:
+        """`on_read` receives the entries of all directories that one call has listed."""
+        self._on_read = on_read or (lambda _: None)
         self._client = client
         self._version = version
         self._maxdepth = maxdepth
@@ -34,7 +37,9 @@ class TreeListings:
             self._cached_entries -= 1 + len(self._cached[directory])
             return self._cached.pop(directory)
         # This listing reports why the directory cannot be read.
-        return list(self._client.listdir(Path(start=directory), version=self._version))
+        entries = list(self._client.listdir(Path(start=directory), version=self._version))
+        self._on_read(entries)
+        return entries
 
     def _read_ahead(self, depths: dict[int, int]) -> None:
         request = pb.BatchReadDirRequest(mount=self._client.mount, directories=depths, limit=PAGE, version=self._version)
@@ -52,3 +57,4 @@ class TreeListings:
                 self._cached_entries += 1 + len(entries)
                 if self._maxdepth is None or depth < self._maxdepth:
                     self._discovered.update((entry.inode, depth + 1) for entry in entries if entry.is_directory)
+        self._on_read([entry for directory in depths for entry in self._cached.get(directory, ())])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import importlib
 import os
 import re
@@ -11,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any, Mapping
 
 import fsspec
+import fsspec.asyn
 
 from nokv._forks import protected
 from nokv._s3 import with_policy
@@ -23,6 +25,7 @@ _OBJECT_STORES = ("s3", "s3a", "gs", "gcs", "abfs", "az")
 _ETAG_PREFIX = "etag:"
 _MTIME_PREFIX = "mtime:"
 _S3_ETAG = re.compile(r"[0-9a-f]{32}(-[0-9]+)?")
+_CONTENT_RANGE = re.compile(r"bytes ([0-9]+)-[0-9]+/([0-9]+)")
 _MAX_TRACKED_FILES = 1024
 _MIN_S3FS = (2022, 11)  # As in the extra "s3" of pyproject.toml.
 
@@ -94,6 +97,21 @@ def _require_versions(location: str) -> None:
         raise NokvError("UNSUPPORTED", f"cannot read a version of {location} with s3fs {installed}; install s3fs 2022.11 or later")
 
 
+async def _get_range(s3: Any, location: str, version_id: str, start: int, end: int) -> tuple[_ObjectState, bytes]:
+    """Returns a range of an S3 object, with the state of the whole object."""
+    bucket, key, _ = s3.split_path(location)
+    version = {"VersionId": version_id} if version_id else {}
+    response = await s3._call_s3("get_object", Bucket=bucket, Key=key, Range=f"bytes={start}-{end - 1}", **version)
+    data = await response["Body"].read()
+    etag = _normalize(response.get("ETag"))
+    if "ContentRange" not in response:
+        return _ObjectState(len(data), etag), data[start:end]  # The service has sent the whole object.
+    sent = _CONTENT_RANGE.fullmatch(response["ContentRange"])
+    if sent is None or int(sent[1]) != start:
+        raise OSError(f"the service sent the range {response['ContentRange']!r} for offset {start}")
+    return _ObjectState(int(sent[2]), etag), data
+
+
 def _forbidden(location: str) -> NokvError:
     return PermissionDenied("NOT_PERMITTED", f"cannot read {location}: it is outside the location prefixes of the mount; "
                                              "an administrator can add one with nokv mount set-storage")
@@ -143,17 +161,16 @@ class LocationReader:
             filesystem.invalidate_cache(location)
             self._verify(entry, content, _state(filesystem.info(location, **pin)))
 
-        if scheme in ("s3", "s3a"):
-            # An open file of s3fs makes each read conditional on the ETag, which saves the second check.
-            filesystem.invalidate_cache(location)
-            with filesystem.open(location, "rb", cache_type="none", **pin) as file:
-                self._verify(entry, content, _state(file.details))
-                file.seek(start)
-                try:
-                    return bytes(file.read(end - start))
-                except OSError:
-                    verify()
-                    raise
+        if scheme in ("s3", "s3a") and getattr(filesystem, "async_impl", False):
+            # The response describes the object that its bytes came from, so a read needs one request.
+            try:
+                state, data = fsspec.asyn.sync(filesystem.loop, _get_range, filesystem, location, content.version_id, start, end)
+            except OSError as error:
+                if error.errno == errno.EINVAL:
+                    verify()  # The object may have become shorter than the range.
+                raise
+            self._verify(entry, content, state)
+            return data
         verify()
         data = bytes(filesystem.cat_file(location, start=start, end=end))
         verify()

@@ -19,16 +19,9 @@ class Mapper(FSMap):
             raise KeyError(key) from error
 
     def getitems(self, keys: Iterable[str], on_error: str = "raise") -> dict[str, Any]:
-        found = {}
-        for key in keys:
-            try:
-                found[key] = self[key]
-            except KeyError as error:
-                if on_error == "raise":
-                    raise
-                if on_error == "return":
-                    found[key] = error
-        return found
+        names = list(keys)
+        results = self.fs._run_batch(self.__getitem__, names, returned=() if on_error == "raise" else (KeyError,))
+        return {key: found for key, found in zip(names, results) if on_error == "return" or not isinstance(found, KeyError)}
 
     def __delitem__(self, key: str) -> None:
         try:

@@ -19,6 +19,8 @@ import random
 import time
 from typing import Any, Iterator
 
+from nokv._s3_ranges import RangeShortcut
+
 _LOG = logging.getLogger("nokv")
 _DEFAULT_RETRY_SECONDS = 120.0
 _FIRST_DELAY_SECONDS = 0.2
@@ -100,6 +102,7 @@ def with_policy(kind: Any) -> Any:
                 config["request_checksum_calculation"] = "when_required"  # Many services reject the trailers that it sends otherwise.
             super().__init__(*arguments, **{**options, "config_kwargs": {**config, **(options.get("config_kwargs") or {})}})
             self._retry_for = retry_for
+            self._shortcut = RangeShortcut()
             self._keys_read_at = time.monotonic()
 
         async def _call_s3(self, method: str, *defaults: Any, **request: Any) -> Any:
@@ -129,8 +132,10 @@ def with_policy(kind: Any) -> Any:
                 delay = min(2 * delay, _MAX_DELAY_SECONDS)
 
         async def _attempt(self, method: str, defaults: tuple[Any, ...], request: dict[str, Any]) -> Any:
+            if method == "get_object":
+                return await self._get_object(defaults, request)
             try:
-                response = await super()._call_s3(method, *defaults, **request)
+                return await super()._call_s3(method, *defaults, **request)
             except OSError as error:
                 if method != "head_object" or _rejection(error)[0] not in (400, 403):
                     raise
@@ -141,7 +146,13 @@ def with_policy(kind: Any) -> Any:
                     if _rejection(reason)[0] != 416:
                         raise
                 return await super()._call_s3(method, *defaults, **request)
-            if method == "get_object":
+
+        async def _get_object(self, defaults: tuple[Any, ...], request: dict[str, Any]) -> Any:
+            client = await self.get_s3(request["Bucket"])
+            if found := await self._shortcut.get(client, request):
+                return {**found[0], "Body": _Body(found[1])}
+            with self._shortcut.learning(client, request):
+                response = await super()._call_s3("get_object", *defaults, **request)
                 stream = response["Body"]
                 try:
                     response["Body"] = _Body(await stream.read())

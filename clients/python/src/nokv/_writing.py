@@ -7,20 +7,25 @@ import os
 import sys
 import time
 import warnings
+from dataclasses import replace
 from typing import Any, Callable
 
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 from fsspec.transaction import Transaction
 
 from nokv import steps
+from nokv._calls import batches
 from nokv._checksums import MAX_DATA_BYTES, checksums
-from nokv.blobs import BlobStores
+from nokv._connection import backoff
+from nokv.blobs import BlobStores, ContentReader
 from nokv.client import Client, content_steps
-from nokv.errors import AlreadyExists, ConditionFailed, NokvError, NotFound
-from nokv.model import MAX_INLINE_BYTES, Content, Extent
+from nokv.errors import AlreadyExists, ConditionFailed, IsADirectory, NokvError, NotFound
+from nokv.model import MAX_INLINE_BYTES, Content, Entry, Extent, following
 
 _RENEW_SECONDS = 600
 _COMMIT_ATTEMPTS = 8
+# Concurrent appends to a small file conflict, because each rewrites its inline data.
+_APPEND_ATTEMPTS = 64
 
 
 def _exceptions_being_handled() -> list[BaseException]:
@@ -53,6 +58,7 @@ class WrittenFile(AbstractBufferedFile):
         self._stores = stores
         self._exclusive = exclusive
         self._extents: list[Extent] = []
+        self._blobs: list[str] = []
         self._inline = b""
         self._renewed = time.monotonic()
         self._ended = False  # Committed or discarded.
@@ -74,24 +80,25 @@ class WrittenFile(AbstractBufferedFile):
             self._inline = data
         else:
             for start in range(0, len(data), MAX_DATA_BYTES):
-                self._upload(data[start:start + MAX_DATA_BYTES])
+                self._upload(data[start:start + MAX_DATA_BYTES], self._extents)
         self._upload_failed = False
         if final and self.autocommit:
             self.commit()
         return True
 
-    def _upload(self, data: bytes) -> None:
+    def _upload(self, data: bytes, extents: list[Extent]) -> None:
+        """Stores a blob, and adds it to the end of `extents`."""
         store = self._stores.of(self._client)
         (self.transaction or self).renew()
         blob = self._client.begin_uploads()[0]
         store.write(blob, data + checksums(blob, data))
-        offset = self._extents[-1].offset + self._extents[-1].length if self._extents else 0
-        self._extents.append(Extent(offset, len(data), blob, 0, len(data)))
+        self._blobs.append(blob)
+        extents.append(Extent(extents[-1].offset + extents[-1].length if extents else 0, len(data), blob, 0, len(data)))
 
     def renew(self) -> None:
         """Extends the leases of the uploaded blobs from time to time."""
         if time.monotonic() - self._renewed > _RENEW_SECONDS and not self._is_inactive():
-            self._client.renew_uploads(extent.blob for extent in self._extents)
+            self._client.renew_uploads(self._blobs)
             self._renewed = time.monotonic()
 
     def require_complete(self) -> None:
@@ -116,7 +123,7 @@ class WrittenFile(AbstractBufferedFile):
         self._ended = True
         try:
             if os.getpid() == self._pid:
-                self._client.abort_uploads(extent.blob for extent in self._extents)
+                self._client.abort_uploads(self._blobs)
         except NokvError:
             pass  # The leases release the blobs, and the caller needs the error that led here.
 
@@ -164,6 +171,66 @@ class WrittenFile(AbstractBufferedFile):
         self._dealloc_warn(self)
 
 
+class AppendedFile(WrittenFile):
+    """A file whose bytes are added atomically, when it is closed, to the end that its path has then. A missing file is created."""
+
+    def __init__(self, filesystem: AbstractFileSystem, path: str, client: Client, inner: str, stores: BlobStores,
+                 reader: ContentReader, block_size: int | None, autocommit: bool) -> None:
+        super().__init__(filesystem, path, client, inner, stores, False, block_size, autocommit)
+        self._reader = reader
+        self._ended = True  # A failed open must not warn that the file was never closed.
+        existing = self.existing()
+        self.loc = 0 if existing is None else existing.size
+        self._ended = False
+
+    def existing(self) -> Entry | None:
+        """Returns the file as it is now, or None if it is missing."""
+        try:
+            entry = self._client.stat(following(self._inner), content=True, xattrs=True)
+        except NotFound:
+            return None
+        if entry.is_directory:
+            raise IsADirectory("IS_A_DIRECTORY", f"cannot append to {self.path}: it is a directory")
+        if entry.content is None:
+            raise NokvError("UNSUPPORTED", f"cannot append to {self.path}: it is a {entry.type}")
+        return entry
+
+    def _blob_extents(self) -> list[Extent]:
+        if self._inline and not self._extents:
+            self._upload(self._inline, self._extents)
+        return self._extents
+
+    def steps_after(self, base: Content, stored: Entry | None) -> tuple[list[steps.Step], Content]:
+        """Returns the steps that append to a content, and the content that a further append builds on.
+
+        `stored` is the file that has `base`, or None if an earlier step of the same transaction sets it.
+        """
+        path = following(self._inner)
+        if not self._inline and not self._extents:
+            return [], base
+        if base.kind == "extents":
+            extents = self._blob_extents()
+            return [steps.append(path, _shifted(batch, -batch[0].offset)) for batch in batches(extents)], base
+        if (base.kind == "inline" or not base.size) and not self._extents and base.size + len(self._inline) <= MAX_INLINE_BYTES:
+            joined = Content.inline(base.data.ljust(base.size, b"\0") + self._inline)
+        else:
+            # Inline data and locations cannot be extended by extents, so their bytes move to blobs.
+            copied: list[Extent] = []
+            for start in range(0, base.size, MAX_DATA_BYTES):
+                self._upload(self._reader.read(stored, start, start + MAX_DATA_BYTES) if stored else base.data, copied)
+            joined = Content.of_extents(copied + _shifted(self._blob_extents(), base.size))
+        return content_steps(path, joined, [steps.unchanged(stored)] if stored else []), joined
+
+    def commit(self) -> None:
+        self.require_complete()
+        _commit_together([self])
+        self._ended = True
+
+
+def _shifted(extents: list[Extent], distance: int) -> list[Extent]:
+    return [replace(extent, offset=extent.offset + distance) for extent in extents]
+
+
 class CompressedFile(io.BufferedIOBase):
     """A compressor that also closes its file, which those of fsspec leave to the finalizer."""
 
@@ -198,32 +265,45 @@ class CompressedFile(io.BufferedIOBase):
 
 
 def _commit_steps(files: list[WrittenFile], existing: set[tuple[str, str]]) -> list[steps.Step]:
-    """Returns the steps that create the files or replace their contents. `existing` has the mount and path of those that exist."""
+    """Returns the steps that create, replace or extend the files. `existing` has the mount and path of those that exist."""
     changes: list[steps.Step] = []
-    present = set(existing)
+    written: dict[tuple[str, str], Content] = {}
     for file in files:
         key = (file._client.mount, file._inner)
-        if key not in present:
-            own = [steps.create(file._inner, parents=True), *content_steps(steps.result_of(len(changes)), file._content())]
+        stored = file.existing() if isinstance(file, AppendedFile) and key not in written else None
+        base = stored.content if stored else written.get(key)
+        content = file._content()
+        if isinstance(file, AppendedFile) and base is not None:
+            own, content = file.steps_after(base, stored)
+        elif key not in written and (key not in existing or isinstance(file, AppendedFile)):
+            own = [steps.create(file._inner, parents=True), *content_steps(steps.result_of(len(changes)), content)]
         elif file._exclusive:
             raise already_exists(file.path)
         else:
-            own = content_steps(file._inner, file._content())
+            own = content_steps(file._inner, content)
         changes += [step.in_mount(file._client.mount) for step in own]
-        present.add(key)
+        if own:
+            written[key] = content
     return changes
 
 
 def _commit_together(files: list[WrittenFile]) -> None:
     existing: set[tuple[str, str]] = set()
-    for attempt in reversed(range(_COMMIT_ATTEMPTS)):
+    appends = any(isinstance(file, AppendedFile) for file in files)
+    attempts = _APPEND_ATTEMPTS if appends else _COMMIT_ATTEMPTS
+    for attempt in range(1, attempts + 1):
         changes = _commit_steps(files, existing)
         try:
-            files[0]._client.transact(changes)
+            if changes:
+                files[0]._client.transact(changes)
             return
-        except (AlreadyExists, NotFound):
-            if not attempt:
+        except NokvError as error:
+            # An append is invalid if another client has replaced the extents by inline data meanwhile.
+            raced = isinstance(error, (AlreadyExists, NotFound, ConditionFailed)) or (appends and error.reason == "INVALID_ARGUMENT")
+            if not raced or attempt >= (attempts if isinstance(error, ConditionFailed) else _COMMIT_ATTEMPTS):
                 raise
+        if appends:
+            time.sleep(backoff(attempt))
         existing = {(file._client.mount, file._inner) for file in files if file._client.exists(file._inner)}
 
 

@@ -8,8 +8,9 @@ import functools
 import os
 import re
 import shutil
+import threading
 from glob import has_magic
-from typing import Any, Callable, ContextManager, Iterator, Mapping
+from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
 from fsspec.callbacks import NoOpCallback
 from fsspec.compression import compr
@@ -17,17 +18,20 @@ from fsspec.core import get_compression
 from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
-from nokv import _patterns
+from nokv import _batches, _patterns
 from nokv._listing import TreeListings
 from nokv._mapping import Mapper
+from nokv._snapshot_cache import DEFAULT_CACHE_BYTES, SnapshotCache
 from nokv._transactions import OpenTransactions, SharedTransaction
-from nokv._writing import CompressedFile, WrittenFile, already_exists
+from nokv._writing import AppendedFile, CompressedFile, WrittenFile, already_exists
 from nokv.blobs import BlobStore, BlobStores, ContentReader, FsspecBlobStore
 from nokv.client import Client
 from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError, NotADirectory, NotFound
 from nokv.model import Content, Entry, following
 
 _SCHEME = "nokv://"
+# The memory of a download, with its read-ahead.
+_BUFFERED_BLOCKS = 4
 _REMOTE_URL = re.compile(r"(?!file:|local:)[A-Za-z][A-Za-z0-9+.-]+://")
 
 
@@ -66,7 +70,9 @@ class NokvFileSystem(AbstractFileSystem):
     """The mounts of a NoKV database. A path is /MOUNT/PATH, or /MOUNT@SNAPSHOT/PATH with the label or version of a snapshot.
 
     Blobs are in the store that their mount records. For a mount without one, `blobs` is a URL or a `BlobStore`. `blob_options` are the
-    fsspec options of the store, such as credentials. For `locations` see `ContentReader`. The other options are those of `Client`.
+    fsspec options of the store, such as credentials. For `locations` see `ContentReader`. A batch reads `batch_size` files at once,
+    with at most `batch_bytes` in flight. The listings of snapshots are cached in up to `snapshot_cache_bytes`. The other options are
+    those of `Client`.
     """
 
     protocol = "nokv"
@@ -74,10 +80,17 @@ class NokvFileSystem(AbstractFileSystem):
 
     def __init__(self, servers: str = "localhost", *, blobs: str | BlobStore | None = None,
                  blob_options: Mapping[str, Any] | None = None, locations: Mapping[str, Mapping[str, Any]] | None = None,
-                 **options: Any) -> None:
+                 batch_size: int = _batches.DEFAULT_BATCH_SIZE, batch_bytes: int = _batches.DEFAULT_BATCH_BYTES,
+                 snapshot_cache_bytes: int = DEFAULT_CACHE_BYTES, **options: Any) -> None:
         super().__init__()
+        if batch_size < 1 or batch_bytes < 1 or snapshot_cache_bytes < 0:
+            raise ValueError(f"batch_size {batch_size} and batch_bytes {batch_bytes} must be positive, and snapshot_cache_bytes "
+                             f"{snapshot_cache_bytes} must not be negative")
+        self._batch_size = batch_size
+        self._batch_bytes = batch_bytes
+        self._listed = SnapshotCache(snapshot_cache_bytes)
         for name in ("use_listings_cache", "listings_expiry_time", "max_paths", "skip_instance_cache", "asynchronous", "loop"):
-            options.pop(name, None)  # fsspec's own options. This class caches no listings, and callers wrap it for asyncio.
+            options.pop(name, None)  # fsspec's own options. This class caches only the listings of snapshots, and callers wrap it for asyncio.
         for name in ("client_kwargs", "hf"):
             options.pop(name, None)  # Hugging Face's datasets adds these to the options of every file system.
         self._client = _MountClient(servers, **options)
@@ -125,14 +138,20 @@ class NokvFileSystem(AbstractFileSystem):
         return client, inner
 
     def _stat(self, path: str, content: bool = False) -> tuple[Client, Entry]:
-        client, inner, version = self._split(path)
+        name = self._strip_protocol(path)
+        found = self._listed.find(name, content)
+        if found is not None:
+            return found
+        client, inner, version = self._split(name)
         try:
             entry = client.stat(following(inner), version=version, content=content)
             if entry.content is not None and entry.content.kind == "location" and entry.content.checksum and not entry.content.etag:
                 entry = client.stat(following(inner), version=entry.read_version, content=True, xattrs=True)
-            return client, entry
         except NotADirectory as error:
             raise NotFound("NOT_FOUND", error.message) from None
+        if version and entry.content is not None:
+            self._listed.missed(client, name, version)
+        return client, entry
 
     @staticmethod
     def _details(name: str, entry: Entry) -> dict[str, Any]:
@@ -140,7 +159,13 @@ class NokvFileSystem(AbstractFileSystem):
         return {"name": name, "type": kind, "size": entry.size, "mode": entry.mode, "uid": entry.uid, "gid": entry.gid,
                 "mtime": entry.mtime_ns / 1e9, "created": entry.created_ns / 1e9, "ino": entry.inode, "version": entry.version}
 
+    def _mounts(self) -> list[dict[str, Any]]:
+        """Returns the entries of "/": the mounts in which the user has a privilege."""
+        return [{"name": "/" + mount.name, "type": "directory", "size": 0} for mount in self._client.mounts()]
+
     def info(self, path: str, **_: Any) -> dict[str, Any]:
+        if self._strip_protocol(path) == "/":
+            return {"name": "/", "type": "directory", "size": 0}
         return self._details(self._strip_protocol(path), self._stat(path)[1])
 
     def _type(self, path: str) -> str | None:
@@ -156,7 +181,7 @@ class NokvFileSystem(AbstractFileSystem):
         return self._type(path) is not None
 
     def lexists(self, path: str, **_: Any) -> bool:
-        if self._strip_protocol(path) == "/":
+        if self._strip_protocol(path) == "/" or self._listed.find(self._strip_protocol(path), content=False):
             return True
         client, inner, version = self._split(path)
         return client.exists(inner, version=version)
@@ -169,17 +194,38 @@ class NokvFileSystem(AbstractFileSystem):
 
     def ls(self, path: str, detail: bool = True, **_: Any) -> list[Any]:
         name = self._strip_protocol(path)
-        client, inner, version = self._split(path)
-        try:
-            listed = [self._details(f"{name}/{entry.name}", entry) for entry in client.listdir(inner, version=version)]
-        except NotADirectory:
-            listed = [self.info(path)]
+        listed = self._mounts() if name == "/" else self._list(name)
         return listed if detail else [details["name"] for details in listed]
+
+    def _list(self, name: str) -> list[dict[str, Any]]:
+        client, inner, version = self._split(name)
+        try:
+            entries = list(client.listdir(inner, version=version))
+        except NotADirectory:
+            return [self.info(name)]
+        cache = self._listed.begin(client, name, client.stat(following(inner), version=version)) if version else None
+        if cache is not None:
+            cache.load_contents(entries)
+            cache.add(name, entries)
+        return [self._details(f"{name}/{entry.name}", entry) for entry in entries]
+
+    def _walk_mounts(self, maxdepth: int | None, topdown: bool, on_error: Any, detail: bool) -> Iterator[tuple[str, Any, Any]]:
+        mounts = {details["name"][1:]: details for details in self._mounts()}
+        listed = ("/", mounts, {}) if detail else ("/", list(mounts), [])
+        if topdown:
+            yield listed
+        for mount in list(listed[1]) if maxdepth is None or maxdepth > 1 else ():
+            yield from self.walk("/" + mount, maxdepth and maxdepth - 1, topdown, on_error, detail)
+        if not topdown:
+            yield listed
 
     def walk(self, path: str, maxdepth: int | None = None, topdown: bool = True, on_error: Any = "omit", detail: bool = False,
              **_: Any) -> Iterator[tuple[str, Any, Any]]:
         """Walks a tree at one version. A directory that cannot be read is an error, unless a function in `on_error` accepts it."""
         name = self._strip_protocol(path)
+        if name == "/":
+            yield from self._walk_mounts(maxdepth, topdown, on_error, detail)
+            return
         try:
             client, top = self._stat(path)
         except NotFound as error:
@@ -191,7 +237,8 @@ class NokvFileSystem(AbstractFileSystem):
         if not top.is_directory:
             yield (name, {}, {"": self._details(name, top)}) if detail else (name, [], [""])
             return
-        listings = TreeListings(client, top.read_version, maxdepth)
+        cache = self._listed.begin(client, name, top)
+        listings = TreeListings(client, top.read_version, maxdepth, None if cache is None else cache.load_contents)
         pending: list[tuple[str, int, int, tuple[str, Any, Any] | None]] = [("", top.inode, 1, None)]
         while pending:
             below, inode, depth, listed = pending.pop()
@@ -201,7 +248,10 @@ class NokvFileSystem(AbstractFileSystem):
             directories: dict[str, Any] = {}
             files: dict[str, Any] = {}
             try:
-                for entry in listings.take(inode, depth):
+                entries = listings.take(inode, depth)
+                if cache is not None:
+                    cache.add(name + below, entries)
+                for entry in entries:
                     details = self._details(f"{name}{below}/{entry.name}", entry)
                     (directories if entry.is_directory else files)[entry.name] = details
             except OSError as error:
@@ -273,18 +323,34 @@ class NokvFileSystem(AbstractFileSystem):
     def cat_file(self, path: str, start: int | None = None, end: int | None = None, **_: Any) -> bytes:
         client, entry = self._stat(path, content=True)
         start, end, _step = slice(start, end).indices(entry.size)
-        return self._reader(client).read(entry, start, end)
+        with _batches.reserve(max(0, end - start)):
+            return self._reader(client).read(entry, start, end)
 
-    def cat(self, path: Any, recursive: bool = False, on_error: str = "raise", **options: Any) -> Any:
-        """Reads files. `on_error` applies only to missing files, because callers take the others for missing too."""
-        found = super().cat(path, recursive, "raise" if on_error == "raise" else "return", **options)
-        if not isinstance(found, dict):
-            return found
-        _raise_failures(list(found.values()))
-        return {name: data for name, data in found.items() if on_error == "return" or not isinstance(data, Exception)}
+    def _run_batch(self, read: Callable[[Any], Any], items: Sequence[Any], batch_size: int | None = None,
+                   returned: tuple[type[Exception], ...] = ()) -> list[Any]:
+        return _batches.run(read, items, self._batch_size if batch_size is None else batch_size, self._batch_bytes, returned)
 
-    def cat_ranges(self, *arguments: Any, **options: Any) -> list[Any]:
-        return _raise_failures(super().cat_ranges(*arguments, **options))
+    def cat(self, path: Any, recursive: bool = False, on_error: str = "raise", batch_size: int | None = None, **options: Any) -> Any:
+        """Reads files concurrently. `on_error` applies only to missing files, because callers take the others for missing too."""
+        names = self.expand_path(path, recursive, **options)
+        if not isinstance(path, list) and names == [self._strip_protocol(path)]:
+            return self.cat_file(names[0], **options)
+        results = self._run_batch(lambda name: self.cat_file(name, **options), names, batch_size,
+                                  () if on_error == "raise" else MISSING_FILE_ERRORS)
+        return {name: data for name, data in zip(names, results) if on_error == "return" or not isinstance(data, Exception)}
+
+    def cat_ranges(self, paths: list[str], starts: Any, ends: Any, max_gap: int | None = None, on_error: str = "return",
+                   batch_size: int | None = None, **options: Any) -> list[Any]:
+        """Reads ranges concurrently. `starts` and `ends` are lists, or one offset for all paths."""
+        if max_gap is not None:
+            raise NotImplementedError("cat_ranges does not support max_gap")
+        if not isinstance(paths, list):
+            raise TypeError(f"paths must be a list, not {type(paths).__name__}")
+        starts, ends = (offsets if isinstance(offsets, list) else [offsets] * len(paths) for offsets in (starts, ends))
+        if not len(paths) == len(starts) == len(ends):
+            raise ValueError(f"cannot read {len(paths)} paths with {len(starts)} starts and {len(ends)} ends")
+        return self._run_batch(lambda one: self.cat_file(*one, **options), list(zip(paths, starts, ends)), batch_size,
+                               MISSING_FILE_ERRORS if on_error == "return" else ())
 
     def get_mapper(self, root: str = "", check: bool = False, create: bool = False, missing_exceptions: Any = None) -> Mapper:
         return Mapper(root, self, check=check, create=create, missing_exceptions=missing_exceptions)
@@ -324,12 +390,14 @@ class NokvFileSystem(AbstractFileSystem):
             if entry.is_directory:
                 raise IsADirectory("IS_A_DIRECTORY", f"cannot open {path}: it is a directory")
             return _ReadFile(self, path, entry, self._reader(client), block_size, options.get("cache_type", "readahead"), cache_options)
-        if mode not in ("wb", "xb"):
-            raise NotImplementedError(f"mode {mode!r} is not supported; use r, w or x")
+        if mode not in ("wb", "xb", "ab"):
+            raise NotImplementedError(f"mode {mode!r} is not supported; use r, w, x or a")
         client, inner = self._writable(path)
         # The commit checks again, because another client can create the file meanwhile.
         if mode == "xb" and client.exists(inner):
             raise already_exists(path)
+        if mode == "ab":
+            return AppendedFile(self, path, client, inner, self._stores, self._reader(client), block_size, autocommit)
         return WrittenFile(self, path, client, inner, self._stores, mode == "xb", block_size, autocommit)
 
     def pipe_file(self, path: str, value: bytes, mode: str = "overwrite", **options: Any) -> None:
@@ -405,26 +473,41 @@ class NokvFileSystem(AbstractFileSystem):
             with contextlib.suppress(*([] if on_error in (None, "raise") else [FileNotFoundError])):
                 self.cp_file(source, target)
 
-    def get(self, rpath: Any, lpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
+    def get(self, rpath: Any, lpath: Any, recursive: bool = False, callback: Any = None, batch_size: int | None = None,
+            **options: Any) -> None:
+        """Downloads files concurrently."""
         _require_local(lpath)
-        self._transfer(self, rpath, LocalFileSystem(), lpath, recursive, callback, options, super().get, self.get_file)
+        callback = callback or NoOpCallback()
+        copies = _patterns.literal_copies(self, rpath, LocalFileSystem(), lpath, recursive, options.get("maxdepth"))
+        if copies is None:
+            copies = []
+            super().get(rpath, lpath, recursive=recursive, _planned=copies, **options)
+        options.pop("maxdepth", None)
+        callback.set_size(len(copies))
+        progress = threading.Lock()
+
+        def download(names: tuple[str, Any]) -> None:
+            with progress:
+                branch = callback.branched(*names) if hasattr(callback, "branched") else contextlib.nullcontext()
+            with branch as child:
+                self.get_file(*names, callback=child, **options)
+            with progress:
+                callback.relative_update(1)
+
+        # Of several downloads to one target, the last one must win.
+        self._run_batch(download, copies, batch_size if len({target for _, target in copies}) == len(copies) else 1)
 
     def put(self, lpath: Any, rpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
         _require_local(lpath)
-        self._transfer(LocalFileSystem(), lpath, self, rpath, recursive, callback, options, super().put, self.put_file)
-
-    @staticmethod
-    def _transfer(origin: AbstractFileSystem, source: Any, destination: AbstractFileSystem, target: Any, recursive: bool,
-                  callback: Any, options: dict[str, Any], inherited: Callable[..., None], one: Callable[..., None]) -> None:
         callback = callback or NoOpCallback()
-        copies = _patterns.literal_copies(origin, source, destination, target, recursive, options.get("maxdepth"))
+        copies = _patterns.literal_copies(LocalFileSystem(), lpath, self, rpath, recursive, options.get("maxdepth"))
         if copies is None:
-            inherited(source, target, recursive=recursive, callback=callback, **options)
+            super().put(lpath, rpath, recursive=recursive, callback=callback, **options)
             return
         options.pop("maxdepth", None)
         callback.set_size(len(copies))
         for names in callback.wrap(copies):
-            one(*names, **options)
+            self.put_file(*names, **options)
 
     def put_file(self, lpath: Any, rpath: str, callback: Any = None, mode: str = "overwrite", **options: Any) -> None:
         callback = callback or NoOpCallback()
@@ -438,12 +521,17 @@ class NokvFileSystem(AbstractFileSystem):
                 target.write(data)
                 callback.relative_update(len(data))
 
-    def get_file(self, rpath: str, lpath: Any = None, callback: Any = None, outfile: Any = None, **options: Any) -> None:
+    def get_file(self, rpath: str, lpath: Any = None, callback: Any = None, outfile: Any = None,
+                 _planned: list[tuple[str, Any]] | None = None, **options: Any) -> None:
         """Downloads a file. A regular local file is replaced only when the download is complete."""
+        if _planned is not None:
+            _planned.append((rpath, lpath))  # `get` lets fsspec choose the targets, and then downloads them itself.
+            return
         callback = callback or NoOpCallback()
 
         def download(into: Any) -> None:
-            with self.open(rpath, "rb", **options) as source:
+            with self.open(rpath, "rb", **options) as source, _batches.reserve(
+                    min(getattr(source, "size", self.blocksize), _BUFFERED_BLOCKS * self.blocksize)):
                 callback.set_size(getattr(source, "size", None))
                 while data := source.read(self.blocksize):
                     into.write(data)
@@ -492,14 +580,6 @@ class NokvFileSystem(AbstractFileSystem):
             with self.open(path2, "wb") as file:
                 for start in range(0, entry.size, file.blocksize):
                     file.write(reader.read(entry, start, start + file.blocksize))
-
-
-def _raise_failures(results: list[Any]) -> list[Any]:
-    """Raises the first exception among the results that does not stand for a missing file."""
-    for result in results:
-        if isinstance(result, Exception) and not isinstance(result, MISSING_FILE_ERRORS):
-            raise result
-    return results
 
 
 def _require_local(paths: Any) -> None:

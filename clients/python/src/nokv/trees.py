@@ -9,6 +9,8 @@ from collections import deque
 from dataclasses import dataclass
 from typing import Iterator, Literal
 
+from google.protobuf.message import Message
+
 from nokv import steps
 from nokv._calls import Calls, millis
 from nokv._connection import Repeat
@@ -18,6 +20,9 @@ from nokv.model import Entry, Path, PathLike, ResolvedVersion, Snapshot, decode,
 
 _TRASH_INODE = (1 << 63) - (1 << 24)
 _MISSING_FILES = {"fail": pb.MISSING_FILES_UNSPECIFIED, "skip": pb.MISSING_FILES_SKIP, "recreate": pb.MISSING_FILES_RECREATE}
+
+# Changes when this process creates or retires a snapshot, so that its caches of labels notice that at once.
+snapshot_generation = 0
 
 
 @dataclass(frozen=True)
@@ -88,10 +93,17 @@ class TreeCalls(Calls):
         if fixed:
             creation = pb.CreateFixedSnapshotRequest(mount=self.mount, root_inode=self._inode(path), label=label, message=message,
                                                      author=_local_user(), keep_existing=keep_existing)
-            return Snapshot.parse(self._call("CreateFixedSnapshot", creation, pb.SnapshotDetails, Repeat.NEVER))
+            return self._change_snapshots("CreateFixedSnapshot", creation)
         request = pb.SnapshotSubtreeRequest(mount=self.mount, root_inode=self._inode(path), label=label, ttl_ms=millis(ttl),
                                             keep_existing=keep_existing)
-        return Snapshot.parse(self._call("SnapshotSubtree", request, pb.SnapshotDetails, Repeat.NEVER))
+        return self._change_snapshots("SnapshotSubtree", request)
+
+    def _change_snapshots(self, method: str, request: Message) -> Snapshot:
+        global snapshot_generation
+        try:
+            return Snapshot.parse(self._call(method, request, pb.SnapshotDetails, Repeat.NEVER))
+        finally:
+            snapshot_generation += 1
 
     def snapshots(self) -> list[Snapshot]:
         response = self._call("ListSnapshots", pb.ListSnapshotsRequest(mount=self.mount), pb.ListSnapshotsResponse)
@@ -124,7 +136,7 @@ class TreeCalls(Calls):
         """Retires a snapshot. A fixed one needs `force`."""
         request = pb.RetireSnapshotSubtreeRequest(mount=self.mount, root_inode=snapshot.root, read_version=snapshot.version,
                                                   force=force)
-        self._call("RetireSnapshotSubtree", request, pb.SnapshotDetails, Repeat.NEVER)
+        self._change_snapshots("RetireSnapshotSubtree", request)
 
     def narrow_snapshot(self, snapshot: Snapshot) -> None:
         """Makes a snapshot keep only its own version, and no longer all later ones."""

@@ -310,7 +310,7 @@ class ObjectStorePolicyTest {
         useTlsAndRequesterPays();
         proxy.inject("PUT .*/blobs/../", EVERY_FAULT);
         proxy.inject("GET .*/blobs/../", EVERY_FAULT);
-        proxy.inject("HEAD .*/in/a", List.of(EXPIRE_KEY));
+        proxy.inject("HEAD .*/blobs/owner", List.of(EXPIRE_KEY));
         proxy.inject("GET .*/in/a", List.of(CUT_RESPONSE, CUT_RESPONSE, EXPIRE_KEY));
         proxy.inject("DELETE", List.of(CUT_RESPONSE, EXPIRE_KEY));
         proxy.inject("GET .*/blobs/00/0{32}", Collections.nCopies(2, THROTTLE));
