@@ -1,5 +1,6 @@
 package io.nokv.benchmark;
 
+import io.nokv.benchmark.datasets.DatasetsBenchmark;
 import io.nokv.benchmark.engine.EngineBenchmark;
 import io.nokv.benchmark.fetch.BulkFetch;
 import io.nokv.benchmark.jmh.JmhBenchmark;
@@ -29,7 +30,8 @@ import picocli.CommandLine.Command;
 @Command(name = "benchmark", mixinStandardHelpOptions = true, subcommands = {NamespaceBenchmark.class,
         Beside.class, Features.class,
         BulkFetch.class, ClaimsBenchmark.class, ClusterBenchmark.class, ColdBenchmark.class,
-        EngineBenchmark.class, FollowBenchmark.class, ImportBenchmark.class, JmhBenchmark.class,
+        DatasetsBenchmark.class, EngineBenchmark.class, FollowBenchmark.class, ImportBenchmark.class,
+        JmhBenchmark.class,
         LargeTreeBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,
         ReleaseComparison.class, ScaleBenchmark.class, SparkBenchmark.class, SqlBenchmark.class,

@@ -1,0 +1,204 @@
+package io.nokv.benchmark.datasets;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.nokv.content.store.BlobFormat;
+import io.nokv.fsmeta.api.BlobId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only S3 service on loopback that delays every request. Its bucket has each sample twice: as an object below {@link Samples#TOP}, and as a blob.
+ * It computes the bytes and checks no signature, so it needs no upload and leaves the CPU to the clients. Thread-safe.
+ */
+final class SlowStore implements AutoCloseable {
+    static final String BUCKET = "benchmark";
+    static final String BLOBS = "blobs";
+    static final String REGION = "us-east-1";
+    static final String KEY = "benchmark";
+    private static final int PAGE_KEYS = 1_000;
+    private static final int BACKLOG = 1_024;
+    private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d*)");
+
+    /** The number of requests, and the most that were in flight at once. */
+    record Traffic(int requests, int peak) {}
+
+    private record Sample(int index, String etag) {}
+
+    private record Blob(BlobId id, int index) {}
+
+    private final Samples samples;
+    private final Duration latency;
+    private final NavigableMap<String, Sample> objects = new TreeMap<>();
+    private final Map<String, Blob> blobs = new ConcurrentHashMap<>();
+    private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger peak = new AtomicInteger();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final HttpServer server;
+
+    SlowStore(Samples samples, Duration latency) throws IOException {
+        this.samples = samples;
+        this.latency = latency;
+        for (int i = 0; i < samples.count(); i++) {
+            objects.put(Samples.path(i), new Sample(i, etag(samples.bytes(i))));
+        }
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), BACKLOG);
+        server.setExecutor(threads);
+        server.createContext("/" + BUCKET, this::handle);
+        server.start();
+    }
+
+    private static String etag(byte[] bytes) {
+        try {
+            return '"' + HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(bytes)) + '"';
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime has no MD5", e);
+        }
+    }
+
+    String endpoint() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** Returns the variables that give another process this store, and keep it from searching for other credentials. */
+    Map<String, String> environment() {
+        return Map.of("AWS_ACCESS_KEY_ID", KEY, "AWS_SECRET_ACCESS_KEY", KEY, "AWS_REGION", REGION, "AWS_ENDPOINT_URL",
+                endpoint(), "AWS_EC2_METADATA_DISABLED", "true", "AWS_CONFIG_FILE", "/dev/null",
+                "AWS_SHARED_CREDENTIALS_FILE", "/dev/null", "NO_PROXY", "127.0.0.1", "no_proxy", "127.0.0.1");
+    }
+
+    void addBlob(BlobId id, int sample) {
+        blobs.put(BLOBS + "/" + id.toString().substring(0, 2) + "/" + id, new Blob(id, sample));
+    }
+
+    /** Returns the traffic since the last call. */
+    Traffic takeTraffic() {
+        return new Traffic(requests.getAndSet(0), peak.getAndSet(0));
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        requests.incrementAndGet();
+        peak.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
+        try (exchange) {
+            long due = System.nanoTime() + latency.toNanos();
+            for (long left = latency.toNanos(); left > 0; left = due - System.nanoTime()) {
+                LockSupport.parkNanos(left);
+            }
+            inFlight.decrementAndGet();
+            String key = exchange.getRequestURI().getPath().substring(BUCKET.length() + 1).replaceFirst("^/", "");
+            Sample object = objects.get(key);
+            Blob blob = blobs.get(key);
+            if (!exchange.getRequestMethod().matches("GET|HEAD")) {
+                send(exchange, 405, "<Error><Code>MethodNotAllowed</Code></Error>".getBytes(UTF_8));
+            } else if (key.isEmpty()) {
+                send(exchange, 200, list(parameters(exchange.getRequestURI().getRawQuery())).getBytes(UTF_8));
+            } else if (object != null) {
+                sendObject(exchange, samples.bytes(object.index), object.etag);
+            } else if (blob != null) {
+                int size = samples.fileBytes();
+                byte[] bytes = Arrays.copyOf(samples.bytes(blob.index), size + (int) BlobFormat.checksumBytes(size));
+                BlobFormat.seal(blob.id, bytes, size);
+                sendObject(exchange, bytes, etag(bytes));
+            } else {
+                send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>".getBytes(UTF_8));
+            }
+        }
+    }
+
+    private static void sendObject(HttpExchange exchange, byte[] bytes, String etag) throws IOException {
+        exchange.getResponseHeaders().set("ETag", etag);
+        exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
+        Matcher range = RANGE.matcher(Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Range"), ""));
+        if (!range.matches()) {
+            send(exchange, 200, bytes);
+            return;
+        }
+        int from = Integer.parseInt(range.group(1));
+        int to = range.group(2).isEmpty()
+                ? bytes.length
+                : (int) Math.min(bytes.length, Long.parseLong(range.group(2)) + 1);
+        exchange.getResponseHeaders().set("Content-Range", "bytes " + from + "-" + (to - 1) + "/" + bytes.length);
+        send(exchange, 206, Arrays.copyOfRange(bytes, from, to));
+    }
+
+    private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+        if (exchange.getRequestMethod().equals("HEAD")) {
+            exchange.getResponseHeaders().set("Content-Length", Integer.toString(body.length));
+            exchange.sendResponseHeaders(status, -1);
+        } else {
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    private static Map<String, String> parameters(@Nullable String query) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String pair : Objects.requireNonNullElse(query, "").split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            parameters.put(parts[0], parts.length == 1 ? "" : URLDecoder.decode(parts[1], UTF_8));
+        }
+        return parameters;
+    }
+
+    /** Returns a page of ListObjectsV2. The token is the next key. */
+    private String list(Map<String, String> query) {
+        String prefix = query.getOrDefault("prefix", "");
+        boolean groups = query.getOrDefault("delimiter", "").equals("/");
+        int limit = Math.min(PAGE_KEYS, Integer.parseInt(query.getOrDefault("max-keys", Integer.toString(PAGE_KEYS))));
+        StringBuilder xml = new StringBuilder("<ListBucketResult><Name>" + BUCKET + "</Name>");
+        Map.Entry<String, Sample> next = objects.ceilingEntry(query.getOrDefault("continuation-token", prefix));
+        int count = 0;
+        for (; next != null && next.getKey().startsWith(prefix) && count < limit; count++) {
+            String key = next.getKey();
+            int slash = groups ? key.indexOf('/', prefix.length()) : -1;
+            if (slash >= 0) {
+                xml.append("<CommonPrefixes><Prefix>").append(key, 0, slash + 1).append("</Prefix></CommonPrefixes>");
+                next = objects.ceilingEntry(key.substring(0, slash) + (char) ('/' + 1));
+            } else {
+                xml.append("<Contents><Key>").append(key)
+                        .append("</Key><LastModified>2026-01-01T00:00:00.000Z</LastModified><ETag>")
+                        .append(next.getValue().etag).append("</ETag><Size>").append(samples.fileBytes())
+                        .append("</Size><StorageClass>STANDARD</StorageClass></Contents>");
+                next = objects.higherEntry(key);
+            }
+        }
+        xml.append("<KeyCount>").append(count).append("</KeyCount>");
+        if (next != null && next.getKey().startsWith(prefix)) {
+            xml.append("<IsTruncated>true</IsTruncated><NextContinuationToken>").append(next.getKey())
+                    .append("</NextContinuationToken>");
+        } else {
+            xml.append("<IsTruncated>false</IsTruncated>");
+        }
+        return xml.append("</ListBucketResult>").toString();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}
