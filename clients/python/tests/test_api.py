@@ -27,7 +27,8 @@ class CoverageTest(Case):
     def test_every_rpc_has_a_method(self):
         sent = {argument.value
                 for source in pathlib.Path(nokv.__file__).parent.glob("*.py") for call in ast.walk(ast.parse(source.read_text()))
-                if isinstance(call, ast.Call) and getattr(call.func, "attr", "") in ("_call", "_stream", "_change", "_batched", "stream")
+                if isinstance(call, ast.Call) and getattr(call.func, "attr", "") in ("_call", "_stream", "_change", "_batched", "stream",
+                                                                                      "_change_snapshots")
                 for argument in call.args if isinstance(argument, ast.Constant)}
         rpcs = set(fsmeta_pb2.DESCRIPTOR.services_by_name["FSMetadata"].methods_by_name)
         self.assertEqual(set(), rpcs - sent - set(BY_PATH) - TRANSPORTS, "add a method to the Python client for these RPCs")
