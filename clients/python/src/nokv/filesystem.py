@@ -487,10 +487,14 @@ class NokvFileSystem(AbstractFileSystem):
         progress = threading.Lock()
 
         def download(names: tuple[str, Any]) -> None:
-            with progress:
-                branch = callback.branched(*names) if hasattr(callback, "branched") else contextlib.nullcontext()
-            with branch as child:
-                self.get_file(*names, callback=child, **options)
+            with contextlib.ExitStack() as stack:
+                own = dict(options)
+                with progress:
+                    if hasattr(type(callback), "branched"):
+                        own["callback"] = stack.enter_context(callback.branched(*names))
+                    else:
+                        callback.branch(*names, own)  # The form of fsspec before 2024.
+                self.get_file(*names, **own)
             with progress:
                 callback.relative_update(1)
 
