@@ -190,13 +190,16 @@ place() { # mode, file, place
 
 make_debian_package() {
   set -e
-  local tree=$stage/debian script
+  local tree=$stage/debian script unit
   mkdir -p "$tree/usr/bin" "$tree/usr/lib" "$tree/usr/share/doc/nokv"
   cp -a "$stage/nokv-$version" "$tree/usr/lib/nokv"
   mv "$tree/usr/lib/nokv/LICENSE" "$tree/usr/share/doc/nokv/copyright"
   mv "$tree"/usr/lib/nokv/{licenses,manual} "$tree/usr/share/doc/nokv/"
   ln -s ../lib/nokv/bin/nokv "$tree/usr/bin/nokv"
-  place 644 debian/nokv.service "$tree/usr/lib/systemd/system/nokv.service"
+  for unit in nokv.service nokv-follow@.service nokv-relay@.service; do
+    place 644 "debian/$unit" "$tree/usr/lib/systemd/system/$unit"
+  done
+  mkdir -p "$tree/etc/nokv/follow" "$tree/etc/nokv/relay"
   place 644 nokv.json "$tree/usr/share/nokv/nokv.json"
   mv "$tree"/usr/lib/nokv/{monitoring,scripts,proto,datasets} "$tree/usr/share/nokv/"
   place 644 environment "$tree/etc/nokv/environment"

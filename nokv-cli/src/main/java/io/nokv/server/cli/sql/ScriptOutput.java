@@ -16,36 +16,43 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a script of {@code nokv sql} whose results go to a file or are written as Parquet. The file appears only if the script succeeds. */
+/** Runs a script of {@code nokv sql} whose results go to a file or are not text. The file appears only if the script succeeds. */
 final class ScriptOutput {
+    /** The kind of output. The shell formats text; the others hold a single result. */
+    enum Form {
+        TEXT, PARQUET, NUL
+    }
+
     private final Terminal terminal;
     private final String name;
-    private final boolean parquet;
+    private final Form form;
     private boolean hasResult;
 
-    ScriptOutput(Terminal terminal, String name, boolean parquet) {
+    ScriptOutput(Terminal terminal, String name, Form form) {
         this.terminal = terminal;
         this.name = name;
-        this.parquet = parquet;
+        this.form = form;
     }
 
     /** Returns the exit code. */
     int run(String url, List<String> statements, @Nullable Path script, Map<String, String> settings) {
-        try (Destination destination = new Destination(name, parquet, terminal)) {
-            PrintStream text = parquet
+        boolean isBinary = form != Form.TEXT;
+        try (Destination destination = new Destination(name, form == Form.PARQUET, terminal)) {
+            PrintStream text = isBinary
                     ? terminal.err()
                     : new PrintStream(destination.stream(), false, StandardCharsets.UTF_8);
             Shell.Streams streams = new Shell.Streams(terminal.in(), text, terminal.shell().err(), false, false);
             int code = Shell.run(url, statements, script, settings, streams,
-                    parquet ? rows -> write(rows, destination) : null);
+                    isBinary ? rows -> write(rows, destination) : null);
             if (code != Shell.OK) {
                 return code;
             }
-            if (parquet && !hasResult) {
-                throw new CommandFailure(ExitCode.FAILED, "the script returned no result to write as Parquet; "
-                        + "add a query, such as a SELECT");
+            if (isBinary && !hasResult) {
+                throw new CommandFailure(ExitCode.FAILED,
+                        "the script returned no result to write as " + formName() + "; "
+                                + "add a query, such as a SELECT");
             }
-            if (!parquet && text.checkError()) {
+            if (!isBinary && text.checkError()) {
                 throw new CommandFailure(ExitCode.FAILED, "cannot write " + name + "; the disk may be full");
             }
             destination.commit();
@@ -53,14 +60,22 @@ final class ScriptOutput {
         }
     }
 
+    private String formName() {
+        return form == Form.PARQUET ? "Parquet" : "a list of paths";
+    }
+
     private long write(ResultSet rows, Destination destination) throws SQLException {
         if (hasResult) {
-            throw new SQLException("a Parquet file can hold only one result, but the script returned a second one",
+            throw new SQLException(
+                    (form == Form.PARQUET ? "a Parquet file" : formName())
+                            + " can hold only one result, but the script returned a second one",
                     "0A000");
         }
         hasResult = true;
         try {
-            return ParquetResult.write(rows, destination.stream());
+            return form == Form.PARQUET
+                    ? ParquetResult.write(rows, destination.stream())
+                    : NulSeparatedPaths.write(rows, destination.stream());
         } catch (UncheckedIOException e) {
             throw new SQLException(destination.failure(e.getCause()).getMessage(), "58030", e);
         }

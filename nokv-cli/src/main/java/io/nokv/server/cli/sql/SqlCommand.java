@@ -53,7 +53,7 @@ public final class SqlCommand implements Callable<Integer> {
     private Path file;
 
     @Option(names = "--format", paramLabel = "FORMAT", description = "The output format: table (default), vertical, csv, tsv, json or xmlattr. Use safe-csv or "
-            + "safe-tsv for spreadsheets, and parquet for a script with a single result.")
+            + "safe-tsv for spreadsheets, parquet for a script with a single result, and nul for a list of paths that xargs -0 reads.")
     private String format;
 
     @Option(names = {"-o",
@@ -87,7 +87,15 @@ public final class SqlCommand implements Callable<Integer> {
         boolean parquet = format == null
                 ? output != null && output.toLowerCase(Locale.ROOT).endsWith(".parquet")
                 : format.equalsIgnoreCase("parquet");
-        if (format != null && !parquet) {
+        ScriptOutput.Form form = parquet
+                ? ScriptOutput.Form.PARQUET
+                : "nul".equalsIgnoreCase(format) ? ScriptOutput.Form.NUL : ScriptOutput.Form.TEXT;
+        if (form == ScriptOutput.Form.NUL && (output == null || output.equals("-"))
+                && terminal.data().equals(terminal.out())) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "cannot write raw paths to a terminal; use a pipe, or specify a file with --output");
+        }
+        if (format != null && form == ScriptOutput.Form.TEXT) {
             settings.put("outputFormat", format);
         }
         if (quiet) {
@@ -96,15 +104,16 @@ public final class SqlCommand implements Callable<Integer> {
         String at = url != null
                 ? withMount(url, mount)
                 : configuredUrl(where, mount == null ? where.config().mount() : mount);
-        if (output == null && !parquet) {
+        if (output == null && form == ScriptOutput.Form.TEXT) {
             return Shell.run(at, statements, file, settings, terminal.shell());
         }
         if (statements.isEmpty() && file == null && terminal.interactiveInput()) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "--output and --format parquet cannot be used in the interactive shell; "
+                    (form == ScriptOutput.Form.NUL ? "--format nul" : "--output and --format parquet")
+                            + " cannot be used in the interactive shell; "
                             + "pass the statements with -e or -f");
         }
-        return new ScriptOutput(terminal, output == null ? "-" : output, parquet).run(at, statements, file, settings);
+        return new ScriptOutput(terminal, output == null ? "-" : output, form).run(at, statements, file, settings);
     }
 
     /** Returns {@code url} with the mount of the option --mount, which may be null. Rejects a URL that names another mount. */

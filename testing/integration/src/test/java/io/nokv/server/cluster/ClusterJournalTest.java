@@ -4,21 +4,28 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.ChangeFailure;
 import io.nokv.fsmeta.api.ClaimedChanges;
+import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FinishChanges;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NameEscapes;
-import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Mutation.RenameMode;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,10 +83,17 @@ class ClusterJournalTest {
             }
             ClaimedChanges claimed = client.journals().claim(MOUNT, "c", new ChangeClaim(3, 60_000, 5_000, "reader"));
             client.transact(List.of(new FinishChanges(MOUNT, "c", claimed.ids())), null);
+            client.journals().createConsumer(MOUNT, "picky", a, 0, false, "", new ConsumerOptions(1, 0, 0));
+            CallContext.current().withOnBehalfOf("zoë").call(() -> create(client, a, "bad", NewInode.file(0644)));
+            expected.add("CREATE /a/bad");
+            List<Long> bad = Await.value("the change can be claimed",
+                    () -> client.journals().claim(MOUNT, "picky", ChangeClaim.of(1)).ids(), ids -> !ids.isEmpty());
+            client.journals().fail(MOUNT, "picky", new ChangeFailure(bad, "", "failed", ChangeFailure.Effect.COUNT));
             createAndMove(client, a, b, "before");
             cluster.stop(cluster.leader());
             createAndMove(client, a, b, "after");
             assertEquals(expected, journal(client));
+            assertEquals(1, client.journals().consumers(MOUNT).getLast().setAside());
             assertEquals(expected.subList(claimed.ids().size(), expected.size()),
                     shown(client.journals().claim(MOUNT, "c", new ChangeClaim(100, 60_000, 0, "reader")).changes()));
             createAndMove(client, a, b, "last");
@@ -96,6 +110,11 @@ class ClusterJournalTest {
             right.addAll(kept < expected.size() ? List.of("GAP", "CREATE /restored") : List.of("CREATE /restored"));
             assertEquals(right, found);
             assertEquals(kept < expected.size(), database.namespace().journals().consumers(MOUNT).getFirst().expired());
+            try (NamespaceView view = database.namespace().view(0);
+                    Rows<SetAsideChange> copies = view.journals().setAside(MOUNT, "picky")) {
+                JournalEntry copy = copies.next().change();
+                assertEquals(List.of("zoë", 0L), List.of(copy.principal(), copy.sizeDelta()));
+            }
             assertTrue(database.check(finding -> fail(finding.toString())).clean());
         }
     }

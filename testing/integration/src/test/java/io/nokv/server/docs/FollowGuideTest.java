@@ -1,68 +1,105 @@
 package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
-import io.nokv.testing.Await;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands and statements of the guide to following a directory, and compares their output with the page. */
+/** Runs the scripts and statements of the guide to indexing storage without any wait of its own, and compares their output with the page. */
 @Tag(Tier.SYSTEM)
 final class FollowGuideTest {
+    private static final long SCRIPT_SECONDS = 240;
+
     @TempDir
     private Path directory;
-    private CompletableFuture<CapturedRun> follower = new CompletableFuture<>();
+
+    /** Ends the follower, which a script has left running. */
+    @AfterEach
+    void stopCommands() throws Exception {
+        Path started = directory.resolve("pids");
+        for (String pid : Files.exists(started) ? Files.readAllLines(started) : List.<String>of()) {
+            ProcessHandle process = ProcessHandle.of(Long.parseLong(pid)).orElse(null);
+            // The id of a command that has ended may belong to another process by now.
+            if (process != null && process.info().commandLine().orElse("").contains(directory.toString())) {
+                process.destroyForcibly();
+            }
+        }
+    }
 
     @Test
     void theGuideRunsAsWritten() throws Exception {
+        Files.writeString(directory.resolve("nokv"), "#!/bin/sh\necho $$ >> '" + directory + "/pids'\n"
+                + Jvm.nokv().shellLine("'-Djava.io.tmpdir=" + directory + "'"));
+        Files.setPosixFilePermissions(directory.resolve("nokv"), PosixFilePermissions.fromString("rwx------"));
         try (LocalServer server = LocalServer.start(directory.resolve("data"));
                 Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Statement statement = connection.createStatement()) {
             String output = "";
             for (Page.Block block : Page.of("docs/guides/follow.md").blocks()) {
-                String code = block.text().replace("/tmp/photos", directory + "/photos").replace("localhost:8090",
-                        server.grpcAddress());
+                String code = block.text().replace("/tmp", directory.toString())
+                        .replace("localhost:8090", server.grpcAddress())
+                        .replace("localhost:8765", server.jdbcAddress());
                 switch (block.info()) {
-                    case "sh" -> {
-                        for (String line : code.lines().toList()) {
-                            shell(line, statement);
-                        }
+                    case "sh" -> shell(code);
+                    case "sql" -> {
+                        output = sql(code, statement);
+                        assumeFalse(code.contains("maintains_atime")
+                                && !sql("SELECT path FROM sources WHERE NOT maintains_atime", statement).isEmpty(),
+                                "the temporary directory does not record reads");
                     }
-                    case "sql" -> output = sql(code, statement);
-                    case "text result" -> assertEquals(block.text().strip(), output.strip(), "line " + block.line());
+                    case "text result" -> assertEquals(
+                            block.text().strip().replace("ada |", Files.getOwner(directory).getName() + " |"),
+                            output.strip(), "line " + block.line());
                     default -> assertTrue(code.contains("s3://"), code);
                 }
             }
-            assertTrue(follower.join().err().contains("the source was dropped"), follower.join().err());
         }
     }
 
-    private void shell(String line, Statement statement) throws Exception {
-        if (!line.startsWith("./nokv ")) {
-            assertEquals(0, Programs.run(Map.of(), "sh", "-c", line).code(), line);
-            return;
+    @Test
+    void aPurgeListHasOnlyWholePaths() throws IOException {
+        Path list = directory.resolve("list");
+        for (String query : List.of("VALUES ('/a'), (NULL)", "VALUES ('/a\\x00/b')", "VALUES ('/a\\b')",
+                "VALUES ('/a', 1)", "VALUES ('/a'); VALUES ('/b')")) {
+            CapturedRun.of("sql", "jdbc:nokv:mem:purge", "--format", "nul", "-o", list.toString(), "-e", query)
+                    .expect(1);
+            assertFalse(Files.exists(list), query);
         }
-        follower = CompletableFuture.supplyAsync(
-                () -> CapturedRun.of(line.substring("./nokv ".length(), line.length() - " &".length()).split(" ", -1)),
-                work -> Thread.ofPlatform().daemon().start(work));
-        Await.until("the follower has started", () -> {
-            assertTrue(!follower.isDone(), () -> follower.join().err());
-            return !sql("SELECT path FROM sources", statement).isEmpty();
-        });
+        CapturedRun.of("sql", "jdbc:nokv:mem:purge", "--format", "nul", "-o", list.toString(), "-e",
+                "VALUES ('/\\xff\\x5cx41'), ('/é')").expect(0);
+        assertEquals("/\u00ff\\x41\0/\u00c3\u00a9\0", Files.readString(list, StandardCharsets.ISO_8859_1));
+    }
+
+    private void shell(String script) throws IOException, InterruptedException {
+        Path log = directory.resolve("log");
+        Process bash = new ProcessBuilder("bash", "-e", "-c", script).directory(directory.toFile())
+                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+        bash.getOutputStream().close();
+        boolean hasEnded = bash.waitFor(SCRIPT_SECONDS, TimeUnit.SECONDS);
+        bash.destroyForcibly();
+        assertTrue(hasEnded && bash.exitValue() == 0,
+                script + new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
     }
 
     /** Returns the rows of the last statement. */

@@ -199,6 +199,7 @@ class BucketFollowTest {
                     "--webhook-secret-file", secret.toString());
             List<String> compared = sql("SELECT compared_at FROM sources");
 
+            sql("INSERT INTO journals (mount) VALUES (current_database())");
             bucket.put("in/unannounced", "no event");
             bucket.notify("arn:minio:sqs::NOKV:webhook");
             bucket.put("in/new/a b+c%.jpg", "22");
@@ -208,6 +209,7 @@ class BucketFollowTest {
             bucket.delete("in/marked/file");
             List<String> expected = List.of("/copy", "/marked", "/new", "/new/a b+c%.jpg");
             Await.until("the events are applied", () -> sql(PATHS).equals(expected));
+            assertEquals(List.of(Minio.ACCESS_KEY), sql("SELECT principal FROM changes WHERE path = '/old/deep/file'"));
 
             String forged = "{\"Records\": [{\"eventName\": \"s3:ObjectRemoved:Delete\","
                     + " \"s3\": {\"bucket\": {\"name\": \"source\"}, \"object\": {\"key\": \"in%2Fcopy\"}}}]}";
