@@ -4,6 +4,7 @@ from nokv import steps
 from nokv.admin import Authority, BlobOwnership, Finding, Hold, Index, Mount, Quota, Storage
 from nokv.blobs import BlobStore, ContentReader, FsspecBlobStore, MountBlobStore
 from nokv.client import Client
+from nokv.drafts import Draft, MergeConflict, Merged, PathConflict
 from nokv.errors import (
     AlreadyExists,
     ConditionFailed,
@@ -19,10 +20,11 @@ from nokv.journal import Change, Consumer, Journal, Source, SourceProblem
 from nokv.model import Content, Cursor, Entry, Event, Extent, Identity, Path, ResolvedVersion, Result, Snapshot, Usage
 from nokv.sessions import Lock, Session, SessionInfo
 from nokv.steps import Condition, Step, absent, exists, unchanged
-from nokv.trees import Difference, Removed, Restored, Schedule
+from nokv.trees import Difference, Removed, Restored, RolledBack, Schedule
 from nokv.watch import Watch
 
 __all__ = [
+    "Draft", "MergeConflict", "Merged", "PathConflict", "RolledBack",
     "AlreadyExists", "Authority", "BlobOwnership", "BlobStore", "Change", "Client", "Condition", "ConditionFailed", "Consumer",
     "Content", "ContentReader", "Cursor", "Difference", "Entry", "Event", "Extent", "Finding", "FsspecBlobStore", "Hold",
     "Identity",

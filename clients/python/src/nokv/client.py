@@ -14,13 +14,13 @@ from nokv._connection import Connection
 from nokv._lookups import LookupCalls
 from nokv._wire import Tls
 from nokv.admin import AdminCalls
+from nokv.drafts import DraftCalls
 from nokv.errors import AlreadyExists, NokvError, NotADirectory, NotFound
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.journal import JournalCalls
 from nokv.model import Content, Cursor, Entry, Extent, Identity, PathLike, Usage, decode, encode, enum_name, following, path_message
 from nokv.sessions import SessionCalls
 from nokv.steps import Condition, Step
-from nokv.trees import TreeCalls
 from nokv.watch import Watch
 
 _PUT_ATTEMPTS = 64
@@ -47,7 +47,7 @@ def content_steps(path: PathLike, content: Content, when: Sequence[Condition] = 
     return [first, *rest] + ([steps.set_checksum(path, content.checksum)] if rest and content.checksum else [])
 
 
-class Client(LookupCalls, TreeCalls, AdminCalls, SessionCalls, JournalCalls):
+class Client(LookupCalls, DraftCalls, AdminCalls, SessionCalls, JournalCalls):
     """A mount of a NoKV server or cluster. Thread-safe, picklable, and usable after a fork; create one for the whole program.
 
     `servers` is "HOST[:PORT],..." or a list. A call is retried, on the next server if necessary, for `timeout` seconds. A change is

@@ -14,6 +14,7 @@ from google.protobuf.message import Message
 from nokv import steps
 from nokv._calls import Calls, millis
 from nokv._connection import Repeat
+from nokv._lookups import ROOT_INODE
 from nokv.errors import NokvError, NotFound, UnknownOutcome
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.model import Entry, Path, PathLike, ResolvedVersion, Snapshot, decode, encode, enum_name, path_message
@@ -59,6 +60,14 @@ class Restored:
 
     changes: int
     missing: int
+
+
+@dataclass(frozen=True)
+class RolledBack:
+    """The result of a rollback: the number of changed entries, and the first version that has the changes."""
+
+    changes: int
+    commit_version: int
 
 
 @dataclass(frozen=True)
@@ -169,24 +178,81 @@ class TreeCalls(Calls):
         return [Schedule(found.root_inode, found.hourly, found.daily, found.weekly, found.last_taken_at_ms, found.problem)
                 for found in response.schedules]
 
-    def diff(self, path: PathLike, before: int, after: int = 0) -> Iterator[Difference]:
-        """Yields the differences of a tree between two versions, by inode. `path` is resolved at `before`."""
-        request = pb.SnapshotDiffRequest(mount=self.mount, directory=self._inode(path, before), from_version=before,
-                                         to_version=after or self.read_version())
-        for response in self._stream("SnapshotDiff", request, pb.SnapshotDiffResponse):
+    def _inode_if_present(self, path: PathLike, version: int = 0) -> int | None:
+        try:
+            return self._inode(path, version)
+        except NotFound as error:
+            if error.reason != "NOT_FOUND":
+                raise
+            return None
+
+    def _is_outside_trash(self, directory: int) -> bool:
+        """Returns whether a directory still exists and has not been removed."""
+        version = self.read_version()
+        try:
+            at = self.stat(Path(start=directory), version=version)
+            while at.parent != at.inode:
+                at = self.stat(Path(start=at.parent), version=version)
+        except NotFound:
+            return False
+        return at.inode == ROOT_INODE
+
+    def _differences(self, method: str, request: pb.SnapshotDiffRequest | pb.DiffTreesRequest, before: int,
+                     after: int) -> Iterator[Difference]:
+        for response in self._stream(method, request, pb.SnapshotDiffResponse):
             for found in response.differences:
                 yield Difference(
                     enum_name(pb.SnapshotDifference.Kind, found.kind), found.inode,
                     decode(found.path_before) if found.HasField("path_before") else None,
                     decode(found.path_after) if found.HasField("path_after") else None,
                     Entry.of_inode(found.before, before) if found.HasField("before") else None,
-                    Entry.of_inode(found.after, request.to_version) if found.HasField("after") else None,
+                    Entry.of_inode(found.after, after) if found.HasField("after") else None,
                     tuple(enum_name(pb.SnapshotDifference.Change, change) for change in found.changes))
+
+    def diff(self, path: PathLike, before: int, after: int = 0) -> Iterator[Difference]:
+        """Yields the differences of a tree between two versions, by inode. If `path` has another directory at `after`, it is `diff_trees`."""
+        after = after or self.read_version()
+        directory = self._inode(path, before)
+        if self._inode_if_present(path, after) not in (directory, None):
+            yield from self.diff_trees(path, before=before, after=after)
+            return
+        request = pb.SnapshotDiffRequest(mount=self.mount, directory=directory, from_version=before, to_version=after)
+        yield from self._differences("SnapshotDiff", request, before, after)
+
+    def diff_trees(self, path: PathLike, to_path: PathLike | None = None, *, before: int = 0, after: int = 0) -> Iterator[Difference]:
+        """Yields the differences between `path` at `before` and `to_path` at `after`, by path. `to_path` defaults to `path`."""
+        latest = 0 if before and after else self.read_version()
+        before, after = before or latest, after or latest
+        request = pb.DiffTreesRequest(
+            before=pb.TreeVersion(mount=self.mount, directory=self._inode(path, before), version=before),
+            after=pb.TreeVersion(mount=self.mount, directory=self._inode(path if to_path is None else to_path, after), version=after))
+        return self._differences("DiffTrees", request, before, after)
+
+    def rollback(self, path: str | bytes, version: int) -> RolledBack:
+        """Makes a path hold what it held at a version, in one transaction. Replaced and removed entries go to the trash."""
+        return self._rollback(pb.RollbackRequest(mount=self.mount, path=b"/" + encode(path).lstrip(b"/"), version=version))
+
+    def _rollback(self, request: pb.RollbackRequest) -> RolledBack:
+        last = deque(self._stream("Rollback", request, pb.RollbackResponse, Repeat.NEVER), maxlen=1)
+        if not last or not last[0].done:
+            raise UnknownOutcome("UNKNOWN_OUTCOME", f"the rollback to version {request.version} has ended without a result")
+        return RolledBack(last[0].changes, last[0].commit_version)
 
     def restore(self, path: PathLike, version: int, *, missing: Literal["fail", "skip", "recreate"] = "fail",
                 from_itself: bool = False) -> Restored:
-        """Reverts a tree to a version, at which `path` is resolved. `missing` applies to deleted files without content references."""
-        request = pb.RestoreSubtreeRequest(mount=self.mount, directory=self._inode(path, version), version=version,
+        """Reverts the tree at `path` to a version, by inode. `missing` applies to deleted files without content references.
+
+        If the directory of that version has been replaced or renamed, this is a `rollback`, which changes only what is at `path`.
+        """
+        directory, present = self._inode(path, version), self._inode_if_present(path)
+        if present not in (directory, None):
+            by_path = pb.RollbackRequest(mount=self.mount, inode=directory, version=version, directory=present)
+            return Restored(self._rollback(by_path).changes, 0)
+        if present is None and self._is_outside_trash(directory):
+            if isinstance(path, Path):
+                raise NotFound("NOT_FOUND", f"the directory at {path!r} has been renamed; pass an absolute path to roll that path back")
+            return Restored(self.rollback(path, version).changes, 0)
+        request = pb.RestoreSubtreeRequest(mount=self.mount, directory=directory, version=version,
                                            missing_files=_MISSING_FILES[missing], from_itself=from_itself)
         last = deque(self._stream("RestoreSubtree", request, pb.RestoreSubtreeResponse, Repeat.NEVER), maxlen=1)
         if not last or not last[0].done:

@@ -440,6 +440,36 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeResponse.FromString,
                 )
+        self.DiffTrees = channel.unary_stream(
+                '/nokv.fsmeta.v1.FSMetadata/DiffTrees',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DiffTreesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDiffResponse.FromString,
+                )
+        self.Rollback = channel.unary_stream(
+                '/nokv.fsmeta.v1.FSMetadata/Rollback',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RollbackRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RollbackResponse.FromString,
+                )
+        self.CreateDraft = channel.unary_stream(
+                '/nokv.fsmeta.v1.FSMetadata/CreateDraft',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CreateDraftResponse.FromString,
+                )
+        self.MergeDraft = channel.unary_stream(
+                '/nokv.fsmeta.v1.FSMetadata/MergeDraft',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeDraftRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeDraftResponse.FromString,
+                )
+        self.ListDrafts = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ListDrafts',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsResponse.FromString,
+                )
+        self.DropDraft = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/DropDraft',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DropDraftRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DraftDetails.FromString,
+                )
         self.WatchSubtree = channel.unary_stream(
                 '/nokv.fsmeta.v1.FSMetadata/WatchSubtree',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.WatchSubtreeRequest.SerializeToString,
@@ -1166,6 +1196,55 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def DiffTrees(self, request, context):
+        """Streams the differences between any two trees by path, parents first and in name order. A path whose type differs is reported
+        as removed and then as created. Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Rollback(self, request, context):
+        """Makes a path hold what it held at a version, in one transaction. Responses report progress, and the last one has `done`.
+        Errors: NOT_FOUND, NOT_A_DIRECTORY, QUOTA_EXCEEDED, TOO_LARGE, MOUNT_NOT_FOUND, MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE,
+        CLOSED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CreateDraft(self, request, context):
+        """Clones a tree as CloneSubtree does, and makes the copy a draft of that directory. It must be outside that directory. The last
+        response has the draft. Errors: NOT_FOUND, NOT_A_DIRECTORY, ALREADY_EXISTS, QUOTA_EXCEEDED, MOUNT_NOT_FOUND, MOUNT_RETIRED,
+        VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def MergeDraft(self, request, context):
+        """Applies the changes of a draft to its origin in one transaction. Responses report progress and then the conflicts, and the last
+        one has `done`. Conflicts are not an error: check `merged`. Errors: NOT_FOUND, QUOTA_EXCEEDED, TOO_LARGE,
+        MOUNT_NOT_FOUND, MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListDrafts(self, request, context):
+        """Lists the drafts of a mount by inode. Errors: MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def DropDraft(self, request, context):
+        """Ends a draft and releases its base version. Errors: NOT_FOUND, MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def WatchSubtree(self, request, context):
         """Streams the changes in a directory as they commit. The first response is `ready`, and later ones carry events. The stream
         ends with WATCH_OVERFLOW if the client reads too slowly, WATCH_EXPIRED if the events after `cursor` are no longer retained,
@@ -1719,6 +1798,36 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.CloneSubtree,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeResponse.SerializeToString,
+            ),
+            'DiffTrees': grpc.unary_stream_rpc_method_handler(
+                    servicer.DiffTrees,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DiffTreesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDiffResponse.SerializeToString,
+            ),
+            'Rollback': grpc.unary_stream_rpc_method_handler(
+                    servicer.Rollback,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RollbackRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RollbackResponse.SerializeToString,
+            ),
+            'CreateDraft': grpc.unary_stream_rpc_method_handler(
+                    servicer.CreateDraft,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CreateDraftResponse.SerializeToString,
+            ),
+            'MergeDraft': grpc.unary_stream_rpc_method_handler(
+                    servicer.MergeDraft,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeDraftRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeDraftResponse.SerializeToString,
+            ),
+            'ListDrafts': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListDrafts,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsResponse.SerializeToString,
+            ),
+            'DropDraft': grpc.unary_unary_rpc_method_handler(
+                    servicer.DropDraft,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DropDraftRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DraftDetails.SerializeToString,
             ),
             'WatchSubtree': grpc.unary_stream_rpc_method_handler(
                     servicer.WatchSubtree,
@@ -3248,6 +3357,108 @@ class FSMetadata(object):
         return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/CloneSubtree',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def DiffTrees(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/DiffTrees',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DiffTreesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDiffResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Rollback(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/Rollback',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RollbackRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RollbackResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def CreateDraft(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/CreateDraft',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CloneSubtreeRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CreateDraftResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def MergeDraft(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/MergeDraft',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeDraftRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeDraftResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListDrafts(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListDrafts',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def DropDraft(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/DropDraft',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DropDraftRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DraftDetails.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

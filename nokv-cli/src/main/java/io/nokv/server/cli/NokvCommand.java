@@ -16,6 +16,7 @@ import io.nokv.server.cli.inspect.VlogCommand;
 import io.nokv.server.cli.namespace.AttributeCommands;
 import io.nokv.server.cli.namespace.AuthorityCommand;
 import io.nokv.server.cli.namespace.BlobsCommand;
+import io.nokv.server.cli.namespace.DraftCommand;
 import io.nokv.server.cli.namespace.MountCommand;
 import io.nokv.server.cli.namespace.QuotaCommand;
 import io.nokv.server.cli.namespace.RemoveCommand;
@@ -50,7 +51,8 @@ import picocli.CommandLine.Spec;
 final class NokvCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(QuickstartCommand.class, SqlCommand.class,
             ServerCommand.class, ClusterCommand.class, MigrateCommand.class, ImportCommand.class, MountCommand.class,
-            BlobsCommand.class, QuotaCommand.class, UserCommand.class, SnapshotCommand.class, RemoveCommand.class,
+            BlobsCommand.class, QuotaCommand.class, UserCommand.class, SnapshotCommand.class, DraftCommand.class,
+            RemoveCommand.class,
             AttributeCommands.Chown.class, AttributeCommands.Chmod.class, AuthorityCommand.class, TrashCommand.class,
             BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class,
             ExportCommand.class,

@@ -427,6 +427,43 @@ public interface Namespace extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "cloneSubtree");
     }
 
+    /**
+     * Compares any two trees by path, parents first and in name order. A difference is CREATED, REMOVED or CHANGED, and a path whose type differs is
+     * REMOVED and then CREATED. Two versions of one directory cost what {@link #diff} does; other trees are listed. Close the result.
+     *
+     * @param progress receives the further bytes that are held, often 0. An exception from it ends the comparison
+     * @throws NamespaceException NOT_FOUND, NOT_A_DIRECTORY
+     */
+    default Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "diffTrees");
+    }
+
+    /**
+     * Makes a path hold what it held at a version, in one transaction, whichever inode it has now. A directory at the path keeps its inode. Replaced
+     * and removed entries go to the trash. A symlink at the end of the path is not followed.
+     *
+     * @param progress receives the number of changes so far. An exception from it cancels the rollback
+     * @throws NamespaceException NOT_FOUND if the path did not exist, or its parent is missing now; QUOTA_EXCEEDED; TOO_LARGE; VERSION_TOO_OLD
+     */
+    default RollbackResult rollback(String mount, byte[] path, long version, LongConsumer progress) {
+        return PathRollback.run(this, mount, path, version, progress);
+    }
+
+    /**
+     * Rolls back to what {@code inode} was at a version, as {@link #rollback(String, byte[], long, LongConsumer)} does.
+     *
+     * @param name of the entry of {@code directory} to roll back, which need not exist; null for the directory itself
+     */
+    default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
+            LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "rollback");
+    }
+
+    /** Returns the calls for drafts. */
+    default Drafts drafts() {
+        throw NamespaceException.notImplemented(this, "drafts");
+    }
+
     // ---- sessions ---------------------------------------------------------------------------------------------
 
     /**

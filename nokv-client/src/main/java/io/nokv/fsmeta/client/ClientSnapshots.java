@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.client;
 
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
@@ -8,21 +9,27 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireDifferences;
+import io.nokv.fsmeta.grpc.wire.WireDrafts;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
+import io.nokv.proto.fsmeta.v1.DiffTreesRequest;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
 import io.nokv.proto.fsmeta.v1.ResolveVersionRequest;
 import io.nokv.proto.fsmeta.v1.ResolveVersionResponse;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeResponse;
 import io.nokv.proto.fsmeta.v1.RetireSnapshotSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.RollbackRequest;
+import io.nokv.proto.fsmeta.v1.RollbackResponse;
 import io.nokv.proto.fsmeta.v1.SetSnapshotScheduleRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
@@ -117,10 +124,35 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
     /** Returns when the server has found the first differences. The comparison fails if the connection is lost. */
     @Override
     default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        return RemoteDifferences.open(connection().streams(),
+        return RemoteDifferences.open(connection().streams(), Rpc.SNAPSHOT_DIFF.method(),
                 SnapshotDiffRequest.newBuilder().setMount(mount).setDirectory(directory)
                         .setFromVersion(from).setToVersion(to).build(),
                 progress);
+    }
+
+    @Override
+    default Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
+        return RemoteDifferences.open(connection().streams(), Rpc.DIFF_TREES.method(), DiffTreesRequest.newBuilder()
+                .setBefore(WireDrafts.tree(before)).setAfter(WireDrafts.tree(after)).build(), progress);
+    }
+
+    @Override
+    default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
+            LongConsumer progress) {
+        RollbackRequest.Builder request = RollbackRequest.newBuilder().setMount(mount).setInode(inode)
+                .setVersion(version).setDirectory(directory);
+        RollbackResponse last = AnswerReader.last(connection().newCall(Rpc.ROLLBACK), "the rollback",
+                (name == null ? request : request.setName(WireValues.name(name))).build(), response -> {
+                    if (!response.getDone()) {
+                        progress.accept(response.getChanges());
+                    }
+                });
+        return new RollbackResult(last.getCommitVersion(), last.getChanges());
+    }
+
+    @Override
+    default Drafts drafts() {
+        return new RemoteDrafts(connection());
     }
 
     /** If the connection is lost, a restore that has changed anything still runs to its end. */

@@ -1,11 +1,10 @@
 package io.nokv.fsmeta.client;
 
 import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireDifferences;
-import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotDiffResponse;
 import io.nokv.proto.fsmeta.v1.SnapshotDifference;
 import java.util.Iterator;
@@ -13,24 +12,26 @@ import java.util.function.LongConsumer;
 
 /** Differences over the network. */
 final class RemoteDifferences implements Rows<Difference> {
-    private final ClientCall<SnapshotDiffRequest, SnapshotDiffResponse> call;
+    private final ClientCall<?, SnapshotDiffResponse> call;
     private final AnswerReader<SnapshotDiffResponse> answers;
     private final LongConsumer progress;
     private Iterator<SnapshotDifference> some;
 
-    private RemoteDifferences(ClientCall<SnapshotDiffRequest, SnapshotDiffResponse> call, LongConsumer progress) {
+    private RemoteDifferences(ClientCall<?, SnapshotDiffResponse> call, LongConsumer progress) {
         this.call = call;
         this.progress = progress;
         this.answers = AnswerReader.start(call, "the comparison");
     }
 
     /** Returns when the server has found the first ones. */
-    static RemoteDifferences open(RetryScheduler retries, SnapshotDiffRequest request, LongConsumer progress) {
-        RemoteDifferences rows = new RemoteDifferences(retries.newCall(Rpc.SNAPSHOT_DIFF.method()), progress);
+    static <Q> RemoteDifferences open(RetryScheduler retries, MethodDescriptor<Q, SnapshotDiffResponse> method,
+            Q request, LongConsumer progress) {
+        ClientCall<Q, SnapshotDiffResponse> call = retries.newCall(method);
+        RemoteDifferences rows = new RemoteDifferences(call, progress);
         boolean complete = false;
         try {
-            rows.call.sendMessage(request);
-            rows.call.halfClose();
+            call.sendMessage(request);
+            call.halfClose();
             rows.readOn();
             complete = true;
             return rows;

@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 
 /** The checks that the calls of a {@link GuardedNamespace} share. Thread-safe. */
 final class CallGuard {
+    private static final int CHANGES_PER_CHECK = 1_000;
+
     private final LocalNamespace all;
     private final Rights rights;
     private final Actor actor;
@@ -71,6 +73,15 @@ final class CallGuard {
             if (checked.getAndSet(done) != done) {
                 requireWrite(mount, directory);
             }
+            progress.accept(done);
+        };
+    }
+
+    /** Works like {@link #whileWritable}, for one transaction that reports each of its changes. */
+    LongConsumer whileWritableInOneCommit(String mount, long directory, LongConsumer progress) {
+        LongConsumer check = whileWritable(mount, directory, _ -> {});
+        return done -> {
+            check.accept(done / CHANGES_PER_CHECK);
             progress.accept(done);
         };
     }

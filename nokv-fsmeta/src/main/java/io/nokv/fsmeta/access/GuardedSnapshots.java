@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LabelResolver;
@@ -8,9 +9,11 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.api.TreeRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -25,6 +28,31 @@ interface GuardedSnapshots extends GuardedCalls {
         return all().diff(mount, directory, guard().requireSeen(mount, directory, from),
                 guard().requireSeen(mount, directory, to),
                 progress);
+    }
+
+    @Override
+    default Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
+        rights().requireWholeTrees("comparing trees");
+        return all().diffTrees(seen(before), seen(after), progress);
+    }
+
+    private TreeRef seen(TreeRef tree) {
+        return new TreeRef(tree.mount(), tree.directory(),
+                guard().requireSeen(tree.mount(), tree.directory(), tree.version()));
+    }
+
+    @Override
+    default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
+            LongConsumer progress) {
+        rights().requireWholeTrees("rolling back a path");
+        long from = guard().requireSeen(mount, inode, version);
+        LongConsumer checked = guard().whileWritableInOneCommit(mount, directory, progress);
+        return guard().change(List.of(mount), () -> all().rollback(mount, inode, from, directory, name, checked));
+    }
+
+    @Override
+    default Drafts drafts() {
+        return new GuardedDrafts(all(), rights(), guard());
     }
 
     @Override

@@ -1,12 +1,16 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -16,6 +20,25 @@ interface ExecutorSnapshots extends ExecutorCalls {
     @Override
     default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
         return gate().call(() -> new TreeVersions(parts()).diff(mount, directory, from, to, progress));
+    }
+
+    @Override
+    default Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
+        return gate().call(() -> new TreeVersions(parts()).diffTrees(before, after, progress));
+    }
+
+    @Override
+    default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
+            LongConsumer progress) {
+        return gate().change(() -> {
+            Permissions.notForIdentities("rolling back a path");
+            return parts().merges.rollback(mount, inode, version, directory, name, progress);
+        });
+    }
+
+    @Override
+    default Drafts drafts() {
+        return new ExecutorDrafts(parts(), gate());
     }
 
     @Override

@@ -40,12 +40,14 @@ import io.nokv.fsmeta.exec.request.EarlierAnswers;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
+import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.exec.snapshot.RestoreJobs;
 import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
 import io.nokv.fsmeta.exec.snapshot.SnapshotSchedules;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
+import io.nokv.fsmeta.exec.snapshot.TreeMerges;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
@@ -94,6 +96,7 @@ final class NamespaceParts {
     final Transactions transactions;
     final Reclaimer reclaimer;
     final RestoreJobs restores;
+    final TreeMerges merges;
     final StoredHolds storedHolds;
     final Horizons horizons;
     final UploadLeases uploads;
@@ -157,6 +160,8 @@ final class NamespaceParts {
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
+        merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons);
+        DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);
         storedHolds = new StoredHolds(runner, mounts, journalWorker, restores);
         horizons = changeSets.horizons;
         uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons);
@@ -170,7 +175,8 @@ final class NamespaceParts {
     }
 
     private LongStream pinnedVersions(View view, Mounts.Registered mount) {
-        return LongStream.concat(Snapshots.versions(view, mount.mount()),
+        return LongStream.concat(
+                LongStream.concat(Snapshots.versions(view, mount.mount()), DraftTable.pins(view, mount)),
                 LongStream.concat(restores.versions(view, mount), reclaimer.copiedVersions(view, mount)));
     }
 

@@ -2,11 +2,14 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.exec.snapshot.PathDifferences;
 import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
 import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison;
@@ -38,6 +41,33 @@ final class TreeVersions {
         } catch (RuntimeException | Error e) {
             end.run();
             throw e;
+        }
+    }
+
+    /** Returns the differences between two trees by path. Their versions stay held until the result is closed. */
+    Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
+        Deque<History.Retention> held = new ArrayDeque<>();
+        Runnable end = () -> held.forEach(History.Retention::close);
+        try {
+            TreeSide later = side(after.mount(), after.directory(), after.version(), held);
+            long version = before.version() == 0 && after.version() == 0 ? later.version() : before.version();
+            return new PathDifferences(side(before.mount(), before.directory(), version, held), later, parts.runner,
+                    progress, end);
+        } catch (RuntimeException | Error e) {
+            end.run();
+            throw e;
+        }
+    }
+
+    DraftInfo createDraft(String mount, long origin, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        Deque<History.Retention> held = new ArrayDeque<>();
+        try {
+            TreeSide from = side(mount, origin, version, held);
+            return parts.merges.createDraft(from, parts.newSubtreeClone(from, mount, toParent, toName, progress),
+                    toParent);
+        } finally {
+            held.forEach(History.Retention::close);
         }
     }
 

@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.fsck.Finding.Kind;
 import io.nokv.fsmeta.record.ContentKey;
+import io.nokv.fsmeta.record.DraftRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.JobLeaseRecord;
 import io.nokv.fsmeta.record.JournalKeys;
@@ -123,6 +124,7 @@ final class SpanCheck {
             case RowKey.SnapshotSchedule s when s.version() != 0 ->
                 NumberRecord.decode(value, RowKind.SNAPSHOT_SCHEDULE);
             case RowKey.SnapshotSchedule _ -> SnapshotScheduleRecord.decode(value);
+            case RowKey.Draft _ -> DraftRecord.decode(value);
             case RowKey.View v -> ViewRecord.decode(v.name(), value);
             case RowKey.Session _ -> SessionRecord.decode(value);
             case RowKey.Openings _,RowKey.Locks _,RowKey.OpenFile _,RowKey.SessionFile _,RowKey.Anchor _ ->

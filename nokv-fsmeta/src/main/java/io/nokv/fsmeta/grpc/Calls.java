@@ -232,6 +232,7 @@ final class Calls {
                 .setLeader(namespace.sync(WireRequests.mount(q.getMount()), q.getLeader(), q.getVersion())).build());
         new PathCalls(namespace, reads).bindTo(this::bind);
         new AdminCalls(namespace).bindTo(this::bind);
+        new DraftCalls(namespace).bindTo(this::bind);
         new IndexCalls(namespace).bindTo(this::bind);
         new SessionCalls(namespace).bindTo(this::bind);
         new JournalCalls(namespace).bindTo(this::bind);

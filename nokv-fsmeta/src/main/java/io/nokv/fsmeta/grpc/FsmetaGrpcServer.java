@@ -35,9 +35,15 @@ import io.nokv.proto.fsmeta.v1.CopyClusterRequest;
 import io.nokv.proto.fsmeta.v1.CopyClusterResponse;
 import io.nokv.proto.fsmeta.v1.CopyDatabaseRequest;
 import io.nokv.proto.fsmeta.v1.CopyDatabaseResponse;
+import io.nokv.proto.fsmeta.v1.CreateDraftResponse;
+import io.nokv.proto.fsmeta.v1.DiffTreesRequest;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
+import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
+import io.nokv.proto.fsmeta.v1.MergeDraftResponse;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeResponse;
+import io.nokv.proto.fsmeta.v1.RollbackRequest;
+import io.nokv.proto.fsmeta.v1.RollbackResponse;
 import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotDiffResponse;
 import java.io.IOException;
@@ -267,6 +273,21 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 Rpc.CLONE_SUBTREE, admitted(admission, new Clones(namespace)), metrics.recorder(Rpc.CLONE_SUBTREE),
                 failures, streams, threads);
         service.addMethod(Rpc.CLONE_SUBTREE.method(), clone::start);
+        DraftCalls drafts = new DraftCalls(namespace);
+        AnswerStream.Method<DiffTreesRequest, SnapshotDiffResponse> diffTrees = new AnswerStream.Method<>(
+                Rpc.DIFF_TREES,
+                admitted(admission, drafts::diff), metrics.recorder(Rpc.DIFF_TREES), failures, streams, threads);
+        service.addMethod(Rpc.DIFF_TREES.method(), diffTrees::start);
+        AnswerStream.Method<RollbackRequest, RollbackResponse> rollback = new AnswerStream.Method<>(Rpc.ROLLBACK,
+                admitted(admission, drafts::rollback), metrics.recorder(Rpc.ROLLBACK), failures, streams, threads);
+        service.addMethod(Rpc.ROLLBACK.method(), rollback::start);
+        AnswerStream.Method<CloneSubtreeRequest, CreateDraftResponse> createDraft = new AnswerStream.Method<>(
+                Rpc.CREATE_DRAFT,
+                admitted(admission, drafts::create), metrics.recorder(Rpc.CREATE_DRAFT), failures, streams, threads);
+        service.addMethod(Rpc.CREATE_DRAFT.method(), createDraft::start);
+        AnswerStream.Method<MergeDraftRequest, MergeDraftResponse> merge = new AnswerStream.Method<>(Rpc.MERGE_DRAFT,
+                admitted(admission, drafts::merge), metrics.recorder(Rpc.MERGE_DRAFT), failures, streams, threads);
+        service.addMethod(Rpc.MERGE_DRAFT.method(), merge::start);
         AnswerStream.Method<CheckUsageRequest, CheckUsageResponse> check = new AnswerStream.Method<>(Rpc.CHECK_USAGE,
                 new UsageChecks(namespace), metrics.recorder(Rpc.CHECK_USAGE), failures, streams, threads);
         service.addMethod(Rpc.CHECK_USAGE.method(), check::start);

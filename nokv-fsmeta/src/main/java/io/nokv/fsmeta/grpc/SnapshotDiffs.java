@@ -16,8 +16,13 @@ record SnapshotDiffs(Namespace namespace) implements AnswerStream.Source<Snapsho
 
     @Override
     public void answer(SnapshotDiffRequest request, AnswerStream.Outlet<SnapshotDiffResponse> to) {
-        try (Rows<Difference> rows = namespace.diff(WireRequests.mount(request.getMount()), request.getDirectory(),
-                request.getFromVersion(), request.getToVersion(), _ -> to.makeWay())) {
+        send(namespace.diff(WireRequests.mount(request.getMount()), request.getDirectory(),
+                request.getFromVersion(), request.getToVersion(), _ -> to.makeWay()), to);
+    }
+
+    /** Streams differences, and closes them. */
+    static void send(Rows<Difference> rows, AnswerStream.Outlet<SnapshotDiffResponse> to) {
+        try (rows) {
             SnapshotDiffResponse.Builder message = SnapshotDiffResponse.newBuilder();
             int bytes = 0;
             for (Difference row = rows.next(); row != null; row = rows.next()) {

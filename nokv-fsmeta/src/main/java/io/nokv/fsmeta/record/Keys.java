@@ -128,6 +128,10 @@ public final class Keys {
         return start(SYSTEM_MOUNT, mount, RowKind.SNAPSHOT).orderedUnsigned(root).orderedUnsigned(version).toBytes();
     }
 
+    public static byte[] draft(long mount, long directory) {
+        return start(SYSTEM_MOUNT, mount, RowKind.DRAFT).orderedUnsigned(directory).toBytes();
+    }
+
     public static byte[] snapshotSchedule(long mount, long root) {
         return start(SYSTEM_MOUNT, mount, RowKind.SNAPSHOT_SCHEDULE).orderedUnsigned(root).toBytes();
     }

@@ -16,7 +16,7 @@ import java.util.Arrays;
 public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User, RowKey.MountState, RowKey.Fence,
         RowKey.Quota, RowKey.Request, RowKey.Snapshot, RowKey.SnapshotSchedule, RowKey.SnapshotTotals,
         RowKey.ExactSnapshots,
-        RowKey.Restore, RowKey.View,
+        RowKey.Restore, RowKey.Draft, RowKey.View,
         RowKey.Dentry, RowKey.Inode, RowKey.LinkName,
         RowKey.Directory, RowKey.Usage, RowKey.Grant, RowKey.Counter, RowKey.CounterList, RowKey.Reservation,
         RowKey.Totals, RowKey.Journal,
@@ -50,6 +50,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
     record SnapshotSchedule(long mount, long root, long version) implements RowKey {}
 
     record SnapshotTotals(long mount, long version, long root, long part) implements RowKey {}
+
+    record Draft(long mount, long directory) implements RowKey {}
 
     record ExactSnapshots(long mount) implements RowKey {}
 
@@ -170,6 +172,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case Snapshot s -> "a snapshot of directory " + s.root;
                 case SnapshotSchedule s -> "the snapshot schedule of directory " + s.root;
                 case SnapshotTotals t -> "the subtree totals of the snapshot at version " + t.version;
+                case Draft d -> "the draft " + d.directory;
                 case ExactSnapshots _ -> "the setting for new snapshots";
                 case Restore _ -> "the record of a restore";
                 case View _ -> "a stored view";
@@ -280,6 +283,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 new SnapshotSchedule(ofSettings, in.orderedUnsigned(), in.remaining() == 0 ? 0 : in.orderedUnsigned());
             case SNAPSHOT_TOTALS ->
                 new SnapshotTotals(mount, in.orderedUnsigned(), in.orderedUnsigned(), in.orderedUnsigned());
+            case DRAFT -> new Draft(ofSettings, in.orderedUnsigned());
             case EXACT_SNAPSHOTS -> new ExactSnapshots(mount);
             case RESTORE -> {
                 in.rest();

@@ -11,7 +11,7 @@ public enum RowKind {
     DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y'),
     RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v'), BLOB('b'), CONTENT('c'), DROP('d'),
     HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), TOTALS('t'), UPLOAD('u'), COLUMN_INDEX('y'),
-    BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x');
+    BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'), DRAFT('f');
 
     private final int letter;
 
@@ -63,6 +63,7 @@ public enum RowKind {
             case 's' -> SNAPSHOT_SCHEDULE;
             case 'w' -> SNAPSHOT_TOTALS;
             case 'x' -> EXACT_SNAPSHOTS;
+            case 'f' -> DRAFT;
             case 'h' -> HORIZON;
             case 'k' -> HOLD;
             case 'p' -> PINNED_BLOB;

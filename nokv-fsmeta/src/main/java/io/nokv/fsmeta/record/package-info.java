@@ -31,6 +31,7 @@
  *   a pinned version below the horizon     n    h   version             the number 0
  *   a version with one pinned tree         n    h   2^61 + version      its directory, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.BlobOwnerRecord}
+ *   a draft                                n    f   inode               {@link io.nokv.fsmeta.record.DraftRecord}
  *   a snapshot schedule                    n    s   inode               {@link io.nokv.fsmeta.record.SnapshotScheduleRecord}
  *   a snapshot that it has taken           n    s   inode version       its time, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   a stored SQL view                      n    v   name bytes          {@link io.nokv.fsmeta.record.ViewRecord}

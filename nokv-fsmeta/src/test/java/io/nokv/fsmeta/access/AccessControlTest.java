@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalView;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -24,6 +26,7 @@ import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.StoredViews;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import java.lang.reflect.InvocationTargetException;
@@ -42,7 +45,7 @@ class AccessControlTest {
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
             "readUnsynced",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
-            "withoutTrash", "noteFailure", "hasRegions", "storedViews", "sources", "retention", "contents", "columnIndexes", "prepare",
+            "withoutTrash", "noteFailure", "hasRegions", "storedViews", "drafts", "sources", "retention", "contents", "columnIndexes", "prepare",
             "release",
             "restartAt",
             "journals", "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath", "requireReadAccess");
@@ -79,6 +82,12 @@ class AccessControlTest {
         }
         if (type == Mutation.Create.class) {
             return new Mutation.Create("m", Namespace.ROOT_INODE, FileName.of("a"), NewInode.directory(0755));
+        }
+        if (type == TreeRef.class) {
+            return new TreeRef("m", Namespace.ROOT_INODE, 0);
+        }
+        if (type == MergeOptions.class) {
+            return MergeOptions.DEFAULT;
         }
         if (type == Quota.class) {
             return new Quota("m", Namespace.ROOT_INODE, 0, 0, 0, 0);
@@ -140,6 +149,7 @@ class AccessControlTest {
         Map<String, String> all = refusals(LocalNamespace.class, seen);
         refusals(Journals.class, seen.journals()).forEach((name, why) -> all.put("journals." + name, why));
         refusals(Sources.class, seen.sources()).forEach((name, why) -> all.put("sources." + name, why));
+        refusals(Drafts.class, seen.drafts()).forEach((name, why) -> all.put("drafts." + name, why));
         refusals(StoredViews.class, seen.storedViews()).forEach((name, why) -> all.put("views." + name, why));
         refusals(SnapshotRetention.class, seen.retention()).forEach((name, why) -> all.put("retention." + name, why));
         refusals(AdvisoryLockSource.class, seen.rowLocks()).forEach((name, why) -> all.put("locks." + name, why));
@@ -186,7 +196,7 @@ class AccessControlTest {
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite", "views.put",
-                        "sources.change",
+                        "sources.change", "rollback", "drafts.create", "drafts.merge", "drafts.drop",
                         "retention.keepsHistory", "retention.setKeepsHistory", "retention.narrow",
                         "retention.estimateSpace"),
                 refusals.keySet());

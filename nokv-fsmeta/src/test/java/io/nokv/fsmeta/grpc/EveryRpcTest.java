@@ -33,6 +33,7 @@ import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
@@ -45,6 +46,9 @@ import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.MayFail;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
@@ -61,6 +65,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -72,6 +77,7 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -92,6 +98,7 @@ import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -450,6 +457,28 @@ class EveryRpcTest {
                 c -> c.restoreSubtree(MOUNT, ROOT, -5, RestoreResult.Missing.SKIP, true, _ -> {})));
         all.add(scenario(Rpc.CLONE_SUBTREE, call("cloneSubtree", MOUNT, ROOT, -5L, 2 * ROOT, name("copy")),
                 Long.MAX_VALUE, c -> c.cloneSubtree(MOUNT, ROOT, -5, 2 * ROOT, name("copy"), _ -> {})));
+        TreeRef older = new TreeRef(MOUNT, ROOT, 55);
+        TreeRef newer = new TreeRef("other", 2 * ROOT, -1);
+        all.add(new Scenario("DiffTrees", call("diffTrees", older, newer), List.of(removed), "REMOVED",
+                (client, _, _) -> {
+                    try (Rows<Difference> rows = client.diffTrees(older, newer, _ -> {})) {
+                        return rows.next().kind().name();
+                    }
+                }));
+        all.add(scenario(Rpc.ROLLBACK, call("rollback", MOUNT, 3 * ROOT, -5L, ROOT, name("ds")),
+                new RollbackResult(-7, 8), c -> c.rollback(MOUNT, 3 * ROOT, -5, ROOT, name("ds"), _ -> {})));
+        DraftInfo draft = new DraftInfo(MOUNT, 3 * ROOT, 2 * ROOT, -9, 10);
+        all.add(scenario(Rpc.CREATE_DRAFT, call("create", MOUNT, 2 * ROOT, -5L, ROOT, name("work")), draft,
+                c -> c.drafts().create(MOUNT, 2 * ROOT, -5, ROOT, name("work"), _ -> {})));
+        all.add(scenario(Rpc.LIST_DRAFTS, call("list", MOUNT), List.of(draft), c -> c.drafts().list(MOUNT)));
+        all.add(scenario(Rpc.DROP_DRAFT, call("drop", MOUNT, ROOT, true), draft,
+                c -> c.drafts().drop(MOUNT, ROOT, true)));
+        MergeOptions merge = new MergeOptions(-5, MergeOptions.Winner.ORIGIN, true);
+        MergeConflict conflict = new MergeConflict(new byte[]{'a'}, Difference.Kind.RENAMED, Difference.Kind.CHANGED,
+                new byte[]{'a', '/', (byte) 0xfe});
+        all.add(scenario(Rpc.MERGE_DRAFT, call("merge", MOUNT, ROOT, merge),
+                new MergeResult(true, -5, 6, 7, Collections.nCopies(30_000, conflict)),
+                c -> c.drafts().merge(MOUNT, ROOT, merge, _ -> {})));
         UsageReport report = new UsageReport(9, 5_000, List.of(new UsageReport.Difference(-5, false, 1, 2, 3, 4),
                 new UsageReport.Difference(ROOT, true, 5, 6, 7, 8)));
         all.add(scenario(Rpc.CHECK_USAGE, call("checkUsage", MOUNT, true), report,
@@ -555,7 +584,7 @@ class EveryRpcTest {
             RecordingNamespace namespace = new RecordingNamespace();
             namespace.answer(_ -> scenario.answer() instanceof WatchEvent event
                     ? new OneEvent(event)
-                    : scenario.rpc().equals("SnapshotDiff")
+                    : Set.of("SnapshotDiff", "DiffTrees").contains(scenario.rpc())
                             ? new Listed((List<?>) scenario.answer())
                             : scenario.answer());
             if (scenario.answer() instanceof Answers answers) {

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
@@ -25,6 +26,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -35,6 +37,7 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrIndex;
@@ -366,6 +369,24 @@ public final class RecordingNamespace implements Namespace {
             LongConsumer progress) {
         progress.accept(1);
         return this.<Long>call("cloneSubtree", mount, directory, version, toParent, toName);
+    }
+
+    @Override
+    public Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
+        return call("diffTrees", before, after);
+    }
+
+    @Override
+    public RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
+            LongConsumer progress) {
+        return call("rollback", mount, inode, version, directory, name);
+    }
+
+    @Override
+    public Drafts drafts() {
+        return (Drafts) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Drafts.class},
+                (_, method, arguments) -> call(method.getName(),
+                        Arrays.stream(arguments).filter(argument -> !(argument instanceof LongConsumer)).toArray()));
     }
 
     @Override

@@ -176,6 +176,9 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
             }
             catalog.snapshotsLostSince(version.value()).forEach(snapshot -> warnings.add(snapshot
                     + " is not restored, because it was retired before the backup; an earlier backup may have it"));
+            catalog.draftsLostSince(version.value()).forEach(draft -> warnings.add(draft
+                    + " keeps its files but cannot be"
+                    + " merged, because its base was released before the backup; an earlier backup may have it"));
             long oldest = catalog.oldestVersion();
             return new Rewind(version, key -> isExempt(key, oldest));
         }

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.exec.content.StoredBlobs;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.read.SettingsRows;
+import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.exec.snapshot.RestoreJobs;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.HorizonRecord;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A reader of the mounts and their settings in a backup. It neither converts nor changes the backup. Not thread-safe. */
@@ -151,6 +153,22 @@ public final class BackupCatalog implements AutoCloseable {
                             + mount.name());
                 }
             });
+        }
+        return lost;
+    }
+
+    /** Describes the drafts that existed at {@code version}, but whose base of that time is too old to be in the backup. */
+    public List<String> draftsLostSince(long version) {
+        View then = store.viewAt(version);
+        List<String> lost = new ArrayList<>();
+        for (Mounts.Registered mount : Mounts.registered(then)) {
+            Set<Long> kept = LongStream.concat(DraftTable.versions(latest, mount),
+                    SettingsRows.snapshots(latest, mount.mount()).keySet().stream().mapToLong(RowKey.Snapshot::version))
+                    .boxed().collect(Collectors.toSet());
+            DraftTable.list(then, mount).stream()
+                    .filter(draft -> draft.baseVersion() < oldestVersion && !kept.contains(draft.baseVersion()))
+                    .forEach(
+                            draft -> lost.add("the draft in directory " + draft.inode() + " of mount " + mount.name()));
         }
         return lost;
     }

@@ -11,9 +11,12 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.User;
@@ -127,7 +130,7 @@ public enum TableFunction {
                             (_, s) -> size(((DiffRow) s).difference().after())).asNullable(),
                     text("changes", 32,
                             "Comma-separated list of the attributes that differ: size, mode, uid, gid, mtime, xattrs",
-                            (_, s) -> ((DiffRow) s).changes()))),
+                            (_, s) -> DiffRow.changes(((DiffRow) s).difference())))),
     /** Source rows: {@link RestoreResult}. */
     RESTORE_SUBTREE("RESTORE_SUBTREE(path, version [, missing_files => text])",
             "Reverts a directory tree to an earlier version. Fails if a file's inode cannot be"
@@ -145,6 +148,53 @@ public enum TableFunction {
             List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("version")),
             List.of(List.of("path", "to_path", "version")), List.of("version"),
             List.of(bigint("inode", "Inode number of the copied directory", (_, s) -> (Long) s))),
+    /** Source rows: {@link DraftColumns.PathDiffRow}. */
+    TREE_DIFF("TREE_DIFF(path, to_path [, from_version] [, to_version])",
+            "Compares any two directory trees by path, each at any version", false,
+            List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("from_version"),
+                    Parameter.number("to_version")),
+            List.of(List.of("path", "to_path", "from_version", "to_version")), List.of("from_version", "to_version"),
+            DraftColumns.DIFFERENCES),
+
+    /** Source rows: {@link RollbackResult}. */
+    ROLLBACK_PATH("ROLLBACK_PATH(path, version)", "Makes a path hold what it held at a version, in one transaction",
+            true, List.of(Parameter.text("path"), Parameter.number("version")), List.of(List.of("path", "version")),
+            List.of(), DraftColumns.ROLLBACK),
+
+    /** Source rows: {@link DraftColumns.DraftRow}. */
+    CREATE_DRAFT("CREATE_DRAFT(path, to_path [, version])",
+            "Clones a directory tree as a draft, whose changes can be merged back", true,
+            List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("version")),
+            List.of(List.of("path", "to_path", "version")), List.of("version"), DraftColumns.DRAFTS),
+
+    /** Source rows: {@link DraftColumns.DraftRow}. */
+    DRAFTS("DRAFTS()", "Lists the drafts of all mounts", false, List.of(), List.of(List.of()), List.of(),
+            DraftColumns.DRAFTS),
+
+    /** Source rows: {@link DraftColumns.PathDiffRow}. */
+    DRAFT_DIFF("DRAFT_DIFF(path [, version])", "Lists the changes of a draft since its creation or last merge", false,
+            List.of(Parameter.text("path"), Parameter.number("version")), List.of(List.of("path", "version")),
+            List.of("version"), DraftColumns.DIFFERENCES),
+
+    /** Source rows: {@link MergeConflict}. */
+    DRAFT_CONFLICTS("DRAFT_CONFLICTS(path [, version])",
+            "Lists the paths that a draft and its origin have changed differently", false,
+            List.of(Parameter.text("path"), Parameter.number("version")), List.of(List.of("path", "version")),
+            List.of("version"), DraftColumns.CONFLICTS),
+
+    /** Source rows: {@link MergeResult}. */
+    MERGE_DRAFT("MERGE_DRAFT(path [, version] [, winner => text])",
+            "Applies the changes of a draft to its origin in one transaction. Fails if there are conflicts,"
+                    + " unless winner is DRAFT or ORIGIN",
+            true, List.of(Parameter.text("path"), Parameter.number("version"), Parameter.text("winner")),
+            List.of(List.of("path", "version")), List.of("version", "winner"), DraftColumns.MERGE),
+
+    /** Source rows: {@link DraftColumns.DraftRow}. */
+    DROP_DRAFT("DROP_DRAFT(path [, keep_files => boolean])",
+            "Ends a draft, and moves its directory to the trash unless keep_files is true", true,
+            List.of(Parameter.text("path"), new Parameter("keep_files", SqlTypeName.BOOLEAN)), List.of(List.of("path")),
+            List.of("keep_files"), DraftColumns.DRAFTS),
+
     /** Source rows: {@link Long}. */
     WATCH_DATABASE("WATCH_DATABASE(path)",
             "Returns the id of the database to which the cursors of a directory's watches belong",
@@ -427,7 +477,7 @@ public enum TableFunction {
 
     /** A row of SNAPSHOT_DIFF, whose paths are in the mount. */
     public record DiffRow(String pathBefore, String pathAfter, Difference difference) {
-        String changes() {
+        static String changes(Difference difference) {
             return difference.changes().stream().map(change -> change.name().toLowerCase(Locale.ROOT))
                     .collect(Collectors.joining(","));
         }

@@ -106,7 +106,8 @@ final class FunctionCall {
     /** Returns the index of the version at which the function resolves its directory, or -1. */
     private int versionParameter() {
         return parameter(switch (function) {
-            case CLONE_SUBTREE -> "version";
+            case CLONE_SUBTREE, CREATE_DRAFT -> "version";
+            case TREE_DIFF -> "from_version";
             case SNAPSHOT_DIFF -> "to_version";
             default -> "snapshot";
         });

@@ -56,7 +56,7 @@ import org.apache.calcite.util.NlsString;
  */
 final class TreeRewriter extends SqlShuttle {
     private static final int MAX_TREE_DEPTH = 450;
-    private static final Set<String> VERSIONS = Set.of("snapshot", "version", "to_version", "cursor");
+    private static final Set<String> VERSIONS = Set.of("snapshot", "version", "from_version", "to_version", "cursor");
     /** The parameters that also take a label or a time. */
     private static final Set<String> NAMED_VERSIONS = Set.of("snapshot", "version", "from_version", "to_version",
             "read_version");
@@ -256,9 +256,8 @@ final class TreeRewriter extends SqlShuttle {
         }
         requireShape(function, values, call);
         // A path or mount that is known in advance selects among snapshots with the same label.
-        SqlNode place = Stream.of(values).limit(2).filter(value -> value != null).findFirst()
-                .filter(value -> value instanceof SqlCharStringLiteral || value instanceof SqlDynamicParam)
-                .orElse(null);
+        SqlNode first = Stream.of(values).limit(2).filter(value -> value != null).findFirst().orElse(null);
+        SqlNode second = function == TableFunction.TREE_DIFF ? values[1] : first;
         for (int i = 0; i < values.length; i++) {
             SqlTypeName type = parameters.get(i).type();
             String name = parameters.get(i).name();
@@ -271,6 +270,10 @@ final class TreeRewriter extends SqlShuttle {
             boolean computed = !(values[i] instanceof SqlLiteral)
                     && !(name.equals("cursor") && isParameter(values[i]));
             if (NAMED_VERSIONS.contains(name)) {
+                SqlNode given = name.equals("to_version") ? second : first;
+                SqlNode place = given instanceof SqlCharStringLiteral || given instanceof SqlDynamicParam
+                        ? given
+                        : null;
                 values[i] = Trees.call(VersionFunctions.VERSION, values[i].getParserPosition(),
                         place == null ? List.of(values[i]) : List.of(values[i], Trees.copy(place)));
             } else if (name.equals("ttl")) {

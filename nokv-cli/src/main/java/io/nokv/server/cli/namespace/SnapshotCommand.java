@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
                 "",
                 "Example: nokv snapshot create /datasets/imagenet --label run-42"}, subcommands = {
                         SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class, SnapshotDiffCommand.class,
-                        SnapshotRestoreCommand.class, SnapshotCloneCommand.class, SnapshotCheckCommand.class,
+                        SnapshotRestoreCommand.class, SnapshotCloneCommand.class, SnapshotCompareCommand.class,
+                        SnapshotRollbackCommand.class, SnapshotCheckCommand.class,
                         SnapshotCommand.Retire.class,
                         SnapshotScheduleCommand.class, SnapshotCommand.Narrow.class, SnapshotCommand.Settings.class})
 public final class SnapshotCommand implements Runnable {
@@ -49,7 +50,7 @@ public final class SnapshotCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "missing subcommand; use create, list, schedule, diff, restore, clone, check, retire, narrow or settings");
+                "missing subcommand; use create, list, schedule, diff, compare, restore, rollback, clone, check, retire, narrow or settings");
     }
 
     private static Table table(List<SnapshotInfo> snapshots) {

@@ -55,8 +55,7 @@ final class SnapshotDiffCommand extends NamespaceCommand.InMount {
                 "inode");
         for (Difference d : all) {
             table.row(d.kind().name(), d.attributes().type().name(), path(d.pathBefore()), path(d.pathAfter()),
-                    size(d.before()), size(d.after()), d.changes().stream()
-                            .map(change -> change.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(",")),
+                    size(d.before()), size(d.after()), changes(d),
                     d.inode());
         }
         return table;
@@ -69,7 +68,12 @@ final class SnapshotDiffCommand extends NamespaceCommand.InMount {
                 : relative.length > 0 ? base + "/" + NameEscapes.escape(relative) : base.isEmpty() ? "/" : base;
     }
 
-    private static Long size(Attributes attributes) {
+    static String changes(Difference difference) {
+        return difference.changes().stream().map(change -> change.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(","));
+    }
+
+    static Long size(Attributes attributes) {
         return attributes == null ? null : attributes.size();
     }
 }

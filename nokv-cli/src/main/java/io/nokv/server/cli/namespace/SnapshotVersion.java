@@ -88,7 +88,8 @@ public final class SnapshotVersion {
         namespace.lookupPath(mount, NamespacePath.bytes(path), true, version);
         throw new CommandFailure(ExitCode.FAILED,
                 "NOT_FOUND: directory " + path + " was removed or renamed since " + text
-                        + "; restore it with nokv trash restore, or copy it with nokv snapshot clone " + path + " "
+                        + "; use nokv snapshot compare or rollback, which go by path, restore it with nokv trash restore, or copy it with nokv snapshot clone "
+                        + path + " "
                         + text + " NEW_PATH");
     }
 

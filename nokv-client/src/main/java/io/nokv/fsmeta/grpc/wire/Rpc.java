@@ -442,6 +442,27 @@ public final class Rpc<Q, R> {
     public static final Rpc<CloneSubtreeRequest, CloneSubtreeResponse> CLONE_SUBTREE = new Rpc<>(
             FSMetadataGrpc.getCloneSubtreeMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
+    public static final Rpc<DiffTreesRequest, SnapshotDiffResponse> DIFF_TREES = new Rpc<>(
+            FSMetadataGrpc.getDiffTreesMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
+
+    public static final Rpc<RollbackRequest, RollbackResponse> ROLLBACK = new Rpc<>(
+            FSMetadataGrpc.getRollbackMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
+
+    public static final Rpc<CloneSubtreeRequest, CreateDraftResponse> CREATE_DRAFT = new Rpc<>(
+            FSMetadataGrpc.getCreateDraftMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
+
+    public static final Rpc<MergeDraftRequest, MergeDraftResponse> MERGE_DRAFT = new Rpc<>(
+            FSMetadataGrpc.getMergeDraftMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
+
+    public static final Rpc<ListDraftsRequest, ListDraftsResponse> LIST_DRAFTS = new Rpc<>(
+            FSMetadataGrpc.getListDraftsMethod(), Kind.READ, 1, CallCase.LIST_DRAFTS,
+            PipelineCall.Builder::setListDrafts, PipelineCall::getListDrafts, ReplyCase.DRAFTS,
+            PipelineReply.Builder::setDrafts, PipelineReply::getDrafts);
+
+    public static final Rpc<DropDraftRequest, DraftDetails> DROP_DRAFT = new Rpc<>(FSMetadataGrpc.getDropDraftMethod(),
+            Kind.ADMIN, 1, CallCase.DROP_DRAFT, PipelineCall.Builder::setDropDraft, PipelineCall::getDropDraft,
+            ReplyCase.DRAFT, PipelineReply.Builder::setDraft, PipelineReply::getDraft);
+
     public static final Rpc<CheckUsageRequest, CheckUsageResponse> CHECK_USAGE = new Rpc<>(
             FSMetadataGrpc.getCheckUsageMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -483,6 +504,7 @@ public final class Rpc<Q, R> {
             CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,
             GET_BLOB_OWNERSHIP, SET_BLOB_OWNERSHIP, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
+            DIFF_TREES, ROLLBACK, CREATE_DRAFT, MERGE_DRAFT, LIST_DRAFTS, DROP_DRAFT,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,

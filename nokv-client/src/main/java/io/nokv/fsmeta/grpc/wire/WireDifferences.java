@@ -36,7 +36,7 @@ public final class WireDifferences {
     public static Difference difference(SnapshotDifference d) {
         Set<Difference.Change> changes = EnumSet.noneOf(Difference.Change.class);
         d.getChangesList().forEach(change -> changes.add(change(change)));
-        return new Difference(kind(d), d.getInode(), d.hasPathBefore() ? bytes(d.getPathBefore()) : null,
+        return new Difference(kind(d.getKind()), d.getInode(), d.hasPathBefore() ? bytes(d.getPathBefore()) : null,
                 d.hasPathAfter() ? bytes(d.getPathAfter()) : null,
                 d.hasBefore() ? WireValues.attributes(d.getBefore()) : null,
                 d.hasAfter() ? WireValues.attributes(d.getAfter()) : null, changes);
@@ -46,7 +46,7 @@ public final class WireDifferences {
         return path.toByteArray();
     }
 
-    private static SnapshotDifference.Kind kind(Difference.Kind kind) {
+    static SnapshotDifference.Kind kind(Difference.Kind kind) {
         return switch (kind) {
             case CREATED -> SnapshotDifference.Kind.KIND_CREATED;
             case REMOVED -> SnapshotDifference.Kind.KIND_REMOVED;
@@ -56,15 +56,15 @@ public final class WireDifferences {
         };
     }
 
-    private static Difference.Kind kind(SnapshotDifference d) {
-        return switch (d.getKind()) {
+    static Difference.Kind kind(SnapshotDifference.Kind kind) {
+        return switch (kind) {
             case KIND_CREATED -> Difference.Kind.CREATED;
             case KIND_REMOVED -> Difference.Kind.REMOVED;
             case KIND_LINKED -> Difference.Kind.LINKED;
             case KIND_RENAMED -> Difference.Kind.RENAMED;
             case KIND_CHANGED -> Difference.Kind.CHANGED;
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
-                    "this client does not support difference kind " + d.getKindValue() + "; upgrade the client");
+                    "this client does not support a kind of difference that the server sent; upgrade the client");
         };
     }
 

@@ -169,12 +169,30 @@ public final class Transactions {
     }
 
     /**
+     * Runs a transaction that may be as large as one of SQL. The body calls {@link ChangeSet#limitMemory} between its steps.
+     *
+     * @param isAbandoned tests whether a result of the body ends the call without a commit
+     * @param tick runs regularly while the writes are staged. An exception from it ends the call without a commit
+     */
+    public <T> Done<T> runLarge(Function<ChangeSet, T> body, Predicate<T> isAbandoned, Runnable tick) {
+        return run(body, isAbandoned, null, false, changes -> {
+            CommitOutcome failure = changes.stage(tick);
+            return failure != null ? failure : changes.commit();
+        });
+    }
+
+    /**
      * @param known whether an answer needs no commit
      * @param early is told an answer with the version of its commit, which is not durable yet; null for nobody
      * @param isWholeCall whether the transaction is all that a client's call does, so that it may share the work of a {@link CallBatch}
      */
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
             ObjLongConsumer<T> early, boolean isWholeCall) {
+        return run(body, known, early, isWholeCall, ChangeSet::commit);
+    }
+
+    private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known, ObjLongConsumer<T> early,
+            boolean isWholeCall, Function<ChangeSet, CommitOutcome> commit) {
         for (int attempt = 1;; attempt++) {
             Txn txn = CallContext.current().asyncLeader() == asyncLeader
                     ? runner.beginOrdered()
@@ -201,7 +219,7 @@ public final class Transactions {
                         }
                     });
                 }
-                outcome = changes.commit();
+                outcome = commit.apply(changes);
                 if (outcome instanceof CommitOutcome.Committed committed) {
                     return new Done<>(value, committed.version());
                 }

@@ -50,13 +50,13 @@ final class Restoration {
     private final boolean fromItself;
 
     /** Where entries are that were put aside, by where they were. */
-    private final Draft<EntryKey, EntryKey> moved = new Draft<>();
+    private final TentativeMap<EntryKey, EntryKey> moved = new TentativeMap<>();
     /** What stands for an inode that is gone, and the other way round. */
-    private final Draft<Long, Long> standIns = new Draft<>();
-    private final Draft<Long, Long> originals = new Draft<>();
+    private final TentativeMap<Long, Long> standIns = new TentativeMap<>();
+    private final TentativeMap<Long, Long> originals = new TentativeMap<>();
     /** Names that stay though what they name was not there then, and the inodes behind them. */
-    private final Draft<EntryKey, Boolean> staying = new Draft<>();
-    private final Draft<Long, Boolean> kept = new Draft<>();
+    private final TentativeMap<EntryKey, Boolean> staying = new TentativeMap<>();
+    private final TentativeMap<Long, Boolean> kept = new TentativeMap<>();
 
     // Of the transaction under way.
     private ChangeSet changes;

@@ -40,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Copies a tree as it was at one version, as new inodes. The copy is built in the trash and gets its name in one step when it is complete. If the
@@ -125,7 +126,7 @@ public final class SubtreeClone {
     private final LongConsumer progress;
 
     /** The copies of hard-linked inodes. */
-    private final Draft<Long, Long> linked = new Draft<>();
+    private final TentativeMap<Long, Long> linked = new TentativeMap<>();
     /** The contents of the items that are being copied, by inode. */
     private final Map<Long, StoredContent> contents = new HashMap<>();
     /** The files of the current transaction whose extents follow in further transactions, by the inode of the copy. */
@@ -153,11 +154,16 @@ public final class SubtreeClone {
 
     /** Answers the inode of the copy. */
     public long run() {
+        return run((_, _) -> {});
+    }
+
+    /** @param finish runs with the inode of the copy in the transaction that gives the copy its name */
+    long run(ObjLongConsumer<ChangeSet> finish) {
         Mounts.Registered registered = new Mounts.Registered(mount, from.reads.mount);
         FileName keeper = reclaimer.beginCopy(registered, from.version());
         boolean complete = false;
         try {
-            long inode = build(keeper);
+            long inode = build(keeper, finish);
             complete = true;
             return inode;
         } finally {
@@ -191,7 +197,7 @@ public final class SubtreeClone {
         return missing == RestoreResult.Missing.SKIP;
     }
 
-    private long build(FileName keeper) {
+    private long build(FileName keeper, ObjLongConsumer<ChangeSet> finish) {
         long kept = transactions.run(changes -> begin(changes, keeper)).value();
         NameOrderWalk<Level> levels = new NameOrderWalk<>(mount,
                 new Level(DentryListing.whole(() -> walk, from.top()), from.reads.getAttr(from.top()), top), 0);
@@ -208,6 +214,7 @@ public final class SubtreeClone {
             Entry entry = changes.apply(new Mutation.Rename(mount, kept, name, mount, parent, name,
                     Mutation.RenameMode.NO_REPLACE)).entry();
             changes.apply(new Mutation.RemoveDir(mount, Inodes.TRASH, keeper));
+            finish.accept(changes, entry.inode());
             return entry.inode();
         }).value();
     }
@@ -351,10 +358,15 @@ public final class SubtreeClone {
         }
     }
 
+    /** Returns a new inode with the attributes of {@code a}. */
+    static NewInode copyOf(Attributes a, long nowNs) {
+        return new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
+                new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts());
+    }
+
     private long create(ChangeSet changes, long in, FileName as, Attributes a, boolean mayHaveXattrs) {
         long made = changes.apply(new Mutation.Create(mount, in, as,
-                new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
-                        new NewInode.Times(a.atimeNs(), a.mtimeNs(), changes.nowNs), a.target()).withFacts(a.facts())))
+                copyOf(a, changes.nowNs)))
                 .entry().inode();
         if (mayHaveXattrs) {
             for (Xattr xattr : from.reads.xattrs(a.inode())) {

@@ -5,6 +5,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.tree.Ancestors;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -41,6 +42,10 @@ public final class TreeSide {
      */
     record Place(long parent, FileName name, byte[] path) {
         private static final Place TOP = new Place(0, null, Bytes.EMPTY);
+
+        EntryKey key() {
+            return new EntryKey(parent, name);
+        }
     }
 
     /**
@@ -143,7 +148,7 @@ public final class TreeSide {
         return top;
     }
 
-    long version() {
+    public long version() {
         return reads.view.version();
     }
 

@@ -8,6 +8,7 @@ import io.nokv.sql.catalog.TableFunction.DiffRow;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.scan.Source;
+import java.util.function.LongConsumer;
 
 /** SNAPSHOT_DIFF: the inodes that may differ are charged to the statement's memory. */
 final class DiffScan implements Source {
@@ -25,12 +26,17 @@ final class DiffScan implements Source {
         NamespaceView to = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
         return new DiffScan(x.namespace().diff(path.mount(), path.directory(to).inode(), x.views().at(from).version(),
-                to.version(), bytes -> {
-                    x.tick();
-                    if (bytes > 0) {
-                        x.budget().charge(bytes);
-                    }
-                }), path.base());
+                to.version(), charging(x)), path.base());
+    }
+
+    /** Returns the progress callback of a comparison, which charges its memory to the statement. */
+    static LongConsumer charging(Execution x) {
+        return bytes -> {
+            x.tick();
+            if (bytes > 0) {
+                x.budget().charge(bytes);
+            }
+        };
     }
 
     @Override

@@ -39,6 +39,7 @@ import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 
 /** The table functions as operators. Arguments may see outer rows: then each opening is another call. */
 public final class FunctionScans {
@@ -80,6 +81,14 @@ public final class FunctionScans {
                             Source.of(List.of(x.memos().runEffect(this, call.constant, () -> restore(x, a)))));
                     case CLONE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             Source.of(List.of(x.memos().runEffect(this, call.constant, () -> copy(x, a)))));
+                    case TREE_DIFF -> new Located("", DraftFunctions.treeDiff(x, a));
+                    case DRAFT_DIFF -> new Located("", DraftFunctions.draftDiff(x, a));
+                    case DRAFT_CONFLICTS -> new Located("", Source.of(DraftFunctions.conflicts(x, a)));
+                    case DRAFTS -> new Located("", Source.of(DraftFunctions.list(x)));
+                    case ROLLBACK_PATH -> effect(x, () -> DraftFunctions.rollback(x, a));
+                    case CREATE_DRAFT -> effect(x, () -> DraftFunctions.create(x, a));
+                    case MERGE_DRAFT -> effect(x, () -> DraftFunctions.merge(x, a));
+                    case DROP_DRAFT -> effect(x, () -> DraftFunctions.drop(x, a));
                     case MOUNT_STORAGE -> new Located("", Source.of(List.of(StorageFunctions.get(x, a))));
                     case SET_MOUNT_STORAGE -> new Located("",
                             Source.of(List
@@ -105,6 +114,10 @@ public final class FunctionScans {
                     case TRANSACTION_LOCKS -> new Located("", Source.of(x.topology().locks()));
                 };
                 return new SourceCursor(x, located.mount, located.source, readers, call.residual);
+            }
+
+            private Located effect(Execution x, Supplier<Object> change) {
+                return new Located("", Source.of(List.of(x.memos().runEffect(this, call.constant, change))));
             }
         };
     }

@@ -31,6 +31,7 @@ final class RandomRequests {
             entry("parent", Arguments::directory), entry("directory", Arguments::directory),
             entry("directories", Arguments::directory), entry("from_parent", Arguments::directory),
             entry("to_parent", Arguments::directory), entry("scope", a -> a.oneIn(8) ? -1001 : a.directory()),
+            entry("draft", Arguments::directory), entry("RollbackRequest.version", Arguments::pastVersion),
             entry("root_inode", Arguments::snapshotRoot), entry("inode", Arguments::inode),
             entry("inodes", Arguments::inode), entry("further_inodes", Arguments::inode),
             entry("CloseRequest.inode", Arguments::openInode),
@@ -128,6 +129,13 @@ final class RandomRequests {
             case "ApplyRequest" -> RandomPaths.apply(arguments);
             case "PathSpec" -> RandomPaths.path(arguments, false);
             case "EntryCondition" -> RandomPaths.condition(arguments, true);
+            // A rollback has either a path or inodes.
+            case "RollbackRequest" -> {
+                DynamicMessage.Builder request = fieldByField(type, arguments).toBuilder();
+                arguments.any(List.of(List.of("path"), List.of("path", "name"), List.of("inode", "directory", "name")))
+                        .forEach(name -> request.clearField(type.findFieldByName(name)));
+                yield request.build();
+            }
             case "ListPathRequest" -> RandomPaths.listing(arguments);
             default -> fieldByField(type, arguments);
         };

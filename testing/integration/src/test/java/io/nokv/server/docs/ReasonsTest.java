@@ -286,6 +286,8 @@ class ReasonsTest {
             note("GetMount", () -> namespace.mount(mount));
             note("ListQuotas", () -> namespace.quotas(mount));
             note("ListSnapshots", () -> namespace.snapshots(mount));
+            note("ListDrafts", () -> namespace.drafts().list(mount));
+            note("DropDraft", () -> namespace.drafts().drop(mount, MISSING, true));
             note("NarrowSnapshot", () -> namespace.retention().narrow(mount, 1, 1));
             note("EstimateSnapshotSpace", () -> namespace.retention().estimateSpace(mount));
             note("MeasureSnapshotBlobs", () -> namespace.retention().measureBlobs(mount));

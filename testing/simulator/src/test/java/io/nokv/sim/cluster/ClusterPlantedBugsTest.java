@@ -54,6 +54,7 @@ class ClusterPlantedBugsTest {
             DONORS_KEEP_THEIR_ALLOWANCE;   NAMESPACE; the limit of a quota
             SHARED_BLOBS_COUNT_ONCE;       CONTENTS; the lifetime of blobs
             BLOBS_IGNORE_THE_RETENTION;    CONTENTS; the lifetime of blobs
+            BLOBS_IGNORE_DRAFTS;           DRAFTS; the lifetime of blobs
             DROPPED_RANGES_ARE_LOST;       CONTENTS; the release of all blobs
             HOLDS_ARE_NOT_REPORTED;        KEYS; the safe point
             SNAPSHOTS_HOLD_NOTHING;        KEYS; the safe point

@@ -51,6 +51,12 @@ class ClusterSimTest {
     }
 
     @Test
+    void everyMergeAndRollbackFollowsTheRules() {
+        assertHappened(run(Scenario.DRAFTS, "everyMergeAndRollbackFollowsTheRules", Tier.size(2, 20)),
+                "Changes of the origin", "Rollbacks", "Released blobs", "Splits");
+    }
+
+    @Test
     void everySnapshotReadsBackExactly() {
         assertHappened(run(Scenario.SNAPSHOTS, "everySnapshotReadsBackExactly", Tier.size(2, 20)), "Snapshots",
                 "Retired",

@@ -64,6 +64,8 @@ final class ClusterStory {
         MEMBERS,
         /** Gateways with a blob store, on one mount with the coordinator. */
         CONTENTS,
+        /** Merges of a draft and rollbacks of its origin, with the coordinator and the collection of blobs. */
+        DRAFTS,
         /** Scans of a changing mount through the column cache of each store, with the coordinator. */
         COLUMNS,
         /** Snapshots of a changing mount with the coordinator, under a very short retention. */
@@ -93,6 +95,7 @@ final class ClusterStory {
             case KEYS, COUNTERS -> new KvWorkload(cluster, scenario == Scenario.COUNTERS);
             case NAMESPACE, MESSAGES, MEMBERS -> new NamespaceWorkload(cluster, scenario == Scenario.MESSAGES);
             case CONTENTS -> new ContentWorkload(cluster);
+            case DRAFTS -> new DraftWorkload(cluster);
             case SNAPSHOTS -> new SnapshotWorkload(cluster);
             case COLUMNS -> new ColumnWorkload(cluster);
         };
@@ -102,9 +105,10 @@ final class ClusterStory {
                         ? DUELS
                         : StoreFault.some(storm, scenario.hasOnlyKeys()
                                 ? FAULTS
-                                : scenario == Scenario.CONTENTS || scenario == Scenario.SNAPSHOTS
-                                        ? FAULTS_WITHOUT_CLOCK_STEPS
-                                        : COORDINATED_FAULTS));
+                                : scenario == Scenario.CONTENTS || scenario == Scenario.DRAFTS
+                                        || scenario == Scenario.SNAPSHOTS
+                                                ? FAULTS_WITHOUT_CLOCK_STEPS
+                                                : COORDINATED_FAULTS));
         this.faults = kept == null ? all : kept.stream().map(all::get).toList();
     }
 
@@ -137,7 +141,7 @@ final class ClusterStory {
                             .withColumnFileBytes(1 << 20),
                     coordinator, memtableBytes);
         }
-        if (scenario == Scenario.CONTENTS) {
+        if (scenario == Scenario.CONTENTS || scenario == Scenario.DRAFTS) {
             // Versions and the trash expire several times during a run.
             return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(100, 1_000)),
                     NamespaceStory.anyExecutorOptions(random).withTrashMillis(random.between(0, 1_500)), coordinator,
@@ -176,7 +180,7 @@ final class ClusterStory {
         world.run(() -> {
             cluster.begin();
             if (scenario == Scenario.NAMESPACE || scenario == Scenario.CONTENTS || scenario == Scenario.SNAPSHOTS
-                    || scenario == Scenario.COLUMNS || scenario == Scenario.MESSAGES) {
+                    || scenario == Scenario.COLUMNS || scenario == Scenario.MESSAGES || scenario == Scenario.DRAFTS) {
                 cluster.moves().enforce();
                 stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
                         .forEach(id -> cluster.join(id, Member.State.ACTIVE));

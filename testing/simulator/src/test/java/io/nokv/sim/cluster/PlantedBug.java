@@ -9,14 +9,15 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.coordinator.Answer;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.exec.DraftModel;
 import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.DropRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.txn.CommitLog;
-import io.nokv.fsmeta.txn.LogFilter;
 import io.nokv.fsmeta.txn.History;
+import io.nokv.fsmeta.txn.LogFilter;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.gc.ReadableVersions;
@@ -480,6 +481,13 @@ enum PlantedBug {
                             arguments) -> method.getName().equals("add")
                                     && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Blob
                                     && ((List<?>) arguments[1]).size() == 1 ? null : method.invoke(txn, arguments));
+        }
+    },
+    /** The collector releases the blobs of a draft's base version. */
+    BLOBS_IGNORE_DRAFTS {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            return DraftModel.withBasesIgnoredByTheCollector(right);
         }
     },
     /** The collector does not wait for the retention window. */

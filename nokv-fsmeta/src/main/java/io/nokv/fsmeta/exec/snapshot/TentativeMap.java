@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A map whose newest entries are those of a transaction under way, which may have to run again. Not thread-safe. */
-final class Draft<K, V> {
+final class TentativeMap<K, V> {
     private final Map<K, V> kept = new HashMap<>();
-    private final Map<K, V> drafted = new HashMap<>();
+    private final Map<K, V> tentative = new HashMap<>();
 
     V getOrDefault(K key, V otherwise) {
-        V value = drafted.get(key);
+        V value = tentative.get(key);
         return value != null ? value : kept.getOrDefault(key, otherwise);
     }
 
@@ -18,17 +18,17 @@ final class Draft<K, V> {
     }
 
     void put(K key, V value) {
-        drafted.put(key, value);
+        tentative.put(key, value);
     }
 
     /** The transaction was committed. */
     void keep() {
-        kept.putAll(drafted);
-        drafted.clear();
+        kept.putAll(tentative);
+        tentative.clear();
     }
 
     /** The transaction runs again. */
     void drop() {
-        drafted.clear();
+        tentative.clear();
     }
 }

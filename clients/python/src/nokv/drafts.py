@@ -1,0 +1,130 @@
+"""Drafts: clones whose changes are reviewed and then merged into their origin."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import deque
+from dataclasses import dataclass
+from typing import Iterator, Literal
+
+from nokv._connection import Repeat
+from nokv.errors import NokvError, NotFound, UnknownOutcome
+from nokv.fsmeta.v1 import fsmeta_pb2 as pb
+from nokv.model import Path, PathLike, decode, encode, enum_name
+from nokv.trees import Difference, TreeCalls
+
+_WINNERS = {None: pb.MergeDraftRequest.WINNER_UNSPECIFIED, "draft": pb.MergeDraftRequest.WINNER_DRAFT,
+            "origin": pb.MergeDraftRequest.WINNER_ORIGIN}
+_CONFLICTS_IN_MESSAGE = 5
+
+
+@dataclass(frozen=True)
+class Draft:
+    """A draft, by the inodes of its directory and its origin. Its changes are relative to `base_version`."""
+
+    inode: int
+    origin: int
+    base_version: int
+    created_ms: int
+
+    @staticmethod
+    def parse(found: pb.DraftDetails) -> Draft:
+        return Draft(found.inode, found.origin, found.base_version, found.created_at_ms)
+
+
+@dataclass(frozen=True)
+class PathConflict:
+    """A relative path that both sides changed differently. `draft` and `origin` are "created", "removed", "renamed" or "changed".
+
+    `changed_path` is the first changed path below a directory that the other side removed or renamed, and otherwise `path`.
+    """
+
+    path: str
+    draft: str
+    origin: str
+    changed_path: str
+
+
+@dataclass(frozen=True)
+class Merged:
+    """The result of a merge. `conflicts` are those that the winner decided."""
+
+    changes: int
+    base_version: int
+    commit_version: int
+    conflicts: tuple[PathConflict, ...]
+
+
+class MergeConflict(NokvError):
+    """A merge has changed nothing, because of its `conflicts`."""
+
+    conflicts: tuple[PathConflict, ...] = ()
+
+
+class DraftCalls(TreeCalls):
+    """A group of the methods of `Client`."""
+
+    def create_draft(self, origin: PathLike, destination: str | bytes, *, version: int = 0) -> Draft:
+        """Clones a tree as `clone` does, and remembers its origin for `merge`."""
+        parent, name = posixpath.split(encode(destination).rstrip(b"/"))
+        request = pb.CloneSubtreeRequest(mount=self.mount, directory=self._inode(origin, version), version=version,
+                                         to_parent=self._inode(parent), to_name=name)
+        last = deque(self._stream("CreateDraft", request, pb.CreateDraftResponse, Repeat.NEVER), maxlen=1)
+        if not last or not last[0].HasField("draft"):
+            raise UnknownOutcome("UNKNOWN_OUTCOME", f"the creation of draft {destination!r} has ended without a result")
+        return Draft.parse(last[0].draft)
+
+    def drafts(self) -> list[Draft]:
+        response = self._call("ListDrafts", pb.ListDraftsRequest(mount=self.mount), pb.ListDraftsResponse)
+        return [Draft.parse(found) for found in response.drafts]
+
+    def draft(self, path: PathLike) -> Draft:
+        """Returns the draft at a path."""
+        inode = self._inode(path)
+        for found in self.drafts():
+            if found.inode == inode:
+                return found
+        raise NotFound("NOT_FOUND", f"{path!r} is not a draft")
+
+    def draft_diff(self, path: PathLike, *, version: int = 0) -> Iterator[Difference]:
+        """Yields the changes of a draft by path, from its base version to `version`."""
+        draft = self.draft(path)
+        return self.diff_trees(Path(start=draft.inode), before=draft.base_version, after=version)
+
+    def draft_conflicts(self, path: PathLike, *, version: int = 0) -> list[PathConflict]:
+        """Returns the conflicts that a merge would have now."""
+        request = pb.MergeDraftRequest(mount=self.mount, draft=self._inode(path), version=version, dry_run=True)
+        return list(self._merge(request)[1])
+
+    def merge(self, path: PathLike, *, version: int = 0, winner: Literal["draft", "origin"] | None = None) -> Merged:
+        """Applies the changes of a draft, up to `version`, to its origin in one transaction. It can be repeated after `UnknownOutcome`.
+
+        Without a `winner`, conflicts raise `MergeConflict`.
+        """
+        if winner not in _WINNERS:
+            raise ValueError(f"winner must be 'draft', 'origin' or None, not {winner!r}")
+        result, conflicts = self._merge(
+            pb.MergeDraftRequest(mount=self.mount, draft=self._inode(path), version=version, winner=_WINNERS[winner]))
+        if not result.merged:
+            paths = ", ".join(repr(conflict.path) for conflict in conflicts[:_CONFLICTS_IN_MESSAGE])
+            error = MergeConflict("CONDITION_FAILED", f"cannot merge {path!r} because of {len(conflicts)} conflicts, starting with "
+                                                      f"{paths}; see the attribute conflicts, or choose a winner")
+            error.conflicts = conflicts
+            raise error
+        return Merged(result.changes, result.draft_version, result.commit_version, conflicts)
+
+    def _merge(self, request: pb.MergeDraftRequest) -> tuple[pb.MergeDraftResponse, tuple[PathConflict, ...]]:
+        conflicts: list[PathConflict] = []
+        last = None
+        for last in self._stream("MergeDraft", request, pb.MergeDraftResponse, Repeat.NEVER):
+            conflicts.extend(PathConflict(decode(found.path), enum_name(pb.SnapshotDifference.Kind, found.draft),
+                                          enum_name(pb.SnapshotDifference.Kind, found.origin), decode(found.changed_path))
+                             for found in last.conflicts)
+        if last is None or not last.done:
+            raise UnknownOutcome("UNKNOWN_OUTCOME", f"the merge of draft {request.draft} has ended without a result")
+        return last, tuple(conflicts)
+
+    def drop_draft(self, path: PathLike, *, keep_files: bool = False) -> None:
+        """Ends a draft and releases its base version. Its directory moves to the trash, unless `keep_files` is set."""
+        request = pb.DropDraftRequest(mount=self.mount, draft=self._inode(path), keep_files=keep_files)
+        self._call("DropDraft", request, pb.DraftDetails, Repeat.NEVER)

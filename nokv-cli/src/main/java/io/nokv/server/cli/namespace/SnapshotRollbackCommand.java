@@ -1,0 +1,36 @@
+package io.nokv.server.cli.namespace;
+
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.RollbackResult;
+import io.nokv.server.cli.support.NamespaceCommand;
+import io.nokv.server.cli.support.NamespacePath;
+import io.nokv.server.cli.support.Table;
+import io.nokv.server.cli.support.Terminal;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code nokv snapshot rollback}. */
+@Command(name = "rollback", description = {"Makes a path hold what it held at an earlier version, in one transaction.",
+        "It also works after the directory was replaced. Replaced entries go to the trash."}, footer = {"",
+                "Example: nokv snapshot rollback /datasets/imagenet run-42"})
+final class SnapshotRollbackCommand extends NamespaceCommand.InMount {
+    @Parameters(index = "0", paramLabel = "PATH", description = "The directory or file.")
+    private String path = "";
+
+    @Parameters(index = "1", paramLabel = "VERSION", description = "The label of a snapshot that covers the path, a version number, or a time such as "
+            + "2026-01-31T08:30:00Z.")
+    private String version = "";
+
+    SnapshotRollbackCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected Table ask(Namespace namespace) {
+        long wanted = SnapshotVersion.find(namespace, mount(), path, 0, version);
+        RollbackResult result = namespace.rollback(mount(), NamespacePath.bytes(path), wanted, _ -> {});
+        Table table = new Table("mount", "path", "version", "changes", "commit_version");
+        table.row(mount(), path, wanted, result.changes(), result.commitVersion());
+        return table;
+    }
+}

@@ -1,0 +1,122 @@
+package io.nokv.server.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.testing.Tier;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drafts, and diffs and rollbacks by path, through the commands and SQL. */
+@Tag(Tier.INTEGRATION)
+class DraftCommandsTest {
+    private static final String FILES = "SELECT name || '=' || size FROM READDIRPLUS('/ds')";
+
+    @TempDir
+    private Path directory;
+    private String data = "data";
+
+    private CapturedRun run(String line) {
+        return CapturedRun.of(Stream.concat(Stream.of(line.split(" ")),
+                Stream.of("--data", directory.resolve(data).toString())).toArray(String[]::new));
+    }
+
+    private String output(String line) {
+        return run(line).expect(0).out().replaceAll(" +", " ");
+    }
+
+    /** Returns the first column of the last statement. */
+    private List<String> sql(String... statements) throws SQLException {
+        List<String> rows = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + directory.resolve(data));
+                Statement statement = connection.createStatement()) {
+            for (String text : statements) {
+                rows.clear();
+                for (ResultSet result = statement.execute(text) ? statement.getResultSet() : null; result != null
+                        && result.next();) {
+                    rows.add(result.getString(1));
+                }
+            }
+        }
+        return rows;
+    }
+
+    private String state(String statement) {
+        return assertThrows(SQLException.class, () -> sql(statement)).getSQLState();
+    }
+
+    @BeforeEach
+    void createDataset() throws SQLException {
+        sql("INSERT INTO files (path, size) VALUES ('/ds/a', 1), ('/ds/b', 2)",
+                "SELECT * FROM SNAPSHOT_SUBTREE('/ds', label => 'v1', fixed => TRUE)");
+    }
+
+    @Test
+    void aDraftSurvivesABackupAndIsMergedWithAWinner() throws SQLException {
+        assertTrue(output("draft create /ds /work --at v1").contains("default /work /ds "));
+        sql("UPDATE files SET size = 10 WHERE path = '/work/a'", "UPDATE files SET size = 11 WHERE path = '/ds/a'",
+                "DELETE FROM files WHERE path = '/work/b'");
+        output("backup " + directory.resolve("backup"));
+        data = "restored";
+        output("restore " + directory.resolve("backup"));
+
+        assertTrue(output("draft list").contains("default /work /ds "));
+        String diff = output("draft diff /work");
+        assertTrue(diff.contains("CHANGED FILE a 1 10 size") && diff.contains("REMOVED FILE b 2"), diff);
+        assertTrue(output("draft conflicts /work").contains("a CHANGED CHANGED a"));
+        String failure = run("draft merge /work").expect(1).err();
+        assertTrue(failure.contains("1 conflict: a (changed in the draft, changed in the origin)"), failure);
+        assertEquals("NSCND", state("SELECT * FROM MERGE_DRAFT('/work')"));
+        assertEquals(List.of("a=11", "b=2"), sql(FILES));
+
+        assertTrue(output("draft merge /work --winner draft").contains("/work 2 1 "));
+        assertEquals(List.of("a=10"), sql(FILES));
+        output("draft drop /work --keep-files");
+        assertTrue(run("draft merge /work").expect(1).err().contains("/work is not a draft"));
+    }
+
+    @Test
+    void anOverwrittenDirectoryIsComparedAndRolledBack() throws SQLException {
+        output("rm -r /ds");
+        sql("INSERT INTO files (path, size) VALUES ('/ds/part-0', 5)");
+        assertEquals("NSENT", state("SELECT * FROM SNAPSHOT_DIFF('/ds', 'v1')"));
+        assertEquals(List.of("REMOVED a", "REMOVED b", "CREATED part-0"),
+                sql("SELECT kind || ' ' || relative_path FROM TREE_DIFF('/ds', '/ds', 'v1')"));
+        assertTrue(output("snapshot compare /ds --from v1").contains("CREATED FILE part-0"));
+        output("snapshot rollback /ds v1");
+        assertEquals(List.of("a=1", "b=2"), sql(FILES));
+    }
+
+    @Test
+    void eachLabelOfATreeDiffIsResolvedForItsOwnPath() throws SQLException {
+        assertEquals(List.of("REMOVED b"), sql("INSERT INTO files (path) VALUES ('/other/x')",
+                "SELECT * FROM CLONE_SUBTREE('/ds', '/other/ds')", "DELETE FROM files WHERE path = '/other/ds/b'",
+                "SELECT * FROM SNAPSHOT_SUBTREE('/other', label => 'v1', fixed => TRUE)",
+                "DELETE FROM files WHERE path = '/other/ds/a'",
+                "SELECT kind || ' ' || relative_path FROM TREE_DIFF('/ds', '/other/ds', 'v1', 'v1')"));
+    }
+
+    @Test
+    void invalidArgumentsAreRejected() throws SQLException {
+        sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')");
+        assertEquals("22023", state("SELECT * FROM MERGE_DRAFT('/work', winner => 'mine')"));
+        assertEquals("22023", state("SELECT * FROM CREATE_DRAFT('/', '/inner')"));
+        assertEquals("NSENT", state("SELECT * FROM DRAFT_DIFF('/ds')"));
+        assertEquals("NSENT", state("SELECT * FROM ROLLBACK_PATH('/ds/never', 'v1')"));
+        assertEquals("22004",
+                state("SELECT * FROM MERGE_DRAFT('/work', (SELECT max(size) FROM files WHERE size < 0))"));
+        assertEquals(List.of("/work"), sql("SELECT draft_path FROM DRAFTS()"));
+    }
+}

@@ -1,0 +1,49 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** The calls for drafts. A draft is a clone that remembers its origin, so that its changes can be merged into that directory. Thread-safe. */
+public interface Drafts {
+    /**
+     * Creates a draft as {@link Namespace#cloneSubtree} creates a clone, and fails as that call does.
+     *
+     * @throws NamespaceException INVALID_ARGUMENT if the draft would be inside its origin; UNSUPPORTED while a node of the cluster runs an earlier
+     *         release
+     */
+    DraftInfo create(String mount, long origin, long version, long toParent, FileName toName, LongConsumer progress);
+
+    /** Returns the drafts of a mount by inode, including those in the trash. */
+    List<DraftInfo> list(String mount);
+
+    /** Returns the draft that has this directory, or fails with NOT_FOUND. */
+    default DraftInfo get(String mount, long draft) {
+        return list(mount).stream().filter(one -> one.inode() == draft).findFirst()
+                .orElseThrow(() -> notADraft(mount, draft));
+    }
+
+    /**
+     * Applies the changes that a draft has had since its base version to its origin, in one transaction. The draft's files do not change. A call
+     * whose outcome is unknown can be repeated.
+     *
+     * @param progress receives the number of changes so far. An exception from it cancels the merge
+     * @return a result that is not {@linkplain MergeResult#merged merged} if there are conflicts and no winner
+     * @throws NamespaceException NOT_FOUND if the draft or its origin was removed; INVALID_ARGUMENT for a version before the base version;
+     *         QUOTA_EXCEEDED; TOO_LARGE; CONFLICT if concurrent writers kept changing the same paths
+     */
+    MergeResult merge(String mount, long draft, MergeOptions options, LongConsumer progress);
+
+    /**
+     * Ends a draft and releases its base version.
+     *
+     * @param keepFiles whether the directory stays as an ordinary one, instead of moving to the trash
+     * @throws NamespaceException NOT_FOUND
+     */
+    DraftInfo drop(String mount, long draft, boolean keepFiles);
+
+    /** Returns the error for a directory that is not a draft. */
+    static NamespaceException notADraft(String mount, long directory) {
+        return new NamespaceException(Reason.NOT_FOUND, "directory " + directory + " of mount " + mount
+                + " is not a draft; list the drafts to find its path");
+    }
+}

@@ -1,0 +1,57 @@
+package io.nokv.fsmeta.client;
+
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireDrafts;
+import io.nokv.fsmeta.grpc.wire.WireValues;
+import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.DropDraftRequest;
+import io.nokv.proto.fsmeta.v1.ListDraftsRequest;
+import io.nokv.proto.fsmeta.v1.MergeDraftResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** The {@link Drafts} of a server. */
+record RemoteDrafts(ClientConnection connection) implements Drafts {
+    @Override
+    public DraftInfo create(String mount, long origin, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        return WireDrafts.draft(AnswerReader.last(connection.newCall(Rpc.CREATE_DRAFT), "the creation of the draft",
+                CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(origin).setVersion(version)
+                        .setToParent(toParent).setToName(WireValues.name(toName)).build(),
+                response -> progress.accept(response.getEntries())).getDraft());
+    }
+
+    @Override
+    public List<DraftInfo> list(String mount) {
+        return connection.call(Rpc.LIST_DRAFTS, ListDraftsRequest.newBuilder().setMount(mount).build()).getDraftsList()
+                .stream().map(WireDrafts::draft).toList();
+    }
+
+    @Override
+    public MergeResult merge(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        List<MergeConflict> conflicts = new ArrayList<>();
+        MergeDraftResponse last = AnswerReader.last(connection.newCall(Rpc.MERGE_DRAFT), "the merge",
+                WireDrafts.request(mount, draft, options), response -> {
+                    response.getConflictsList().forEach(conflict -> conflicts.add(WireDrafts.conflict(conflict)));
+                    // The merge can no longer be cancelled when its result arrives.
+                    if (!response.getDone() && conflicts.isEmpty()) {
+                        progress.accept(response.getChanges());
+                    }
+                });
+        return new MergeResult(last.getMerged(), last.getDraftVersion(), last.getCommitVersion(), last.getChanges(),
+                conflicts);
+    }
+
+    @Override
+    public DraftInfo drop(String mount, long draft, boolean keepFiles) {
+        return WireDrafts.draft(connection.call(Rpc.DROP_DRAFT,
+                DropDraftRequest.newBuilder().setMount(mount).setDraft(draft).setKeepFiles(keepFiles).build()));
+    }
+}

@@ -1,0 +1,72 @@
+package io.nokv.fsmeta.grpc.wire;
+
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.proto.fsmeta.v1.DraftConflict;
+import io.nokv.proto.fsmeta.v1.DraftDetails;
+import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
+import io.nokv.proto.fsmeta.v1.TreeVersion;
+
+/** The conversions between drafts, merges and their messages. */
+public final class WireDrafts {
+    private WireDrafts() {}
+
+    public static TreeVersion tree(TreeRef tree) {
+        return TreeVersion.newBuilder().setMount(tree.mount()).setDirectory(tree.directory()).setVersion(tree.version())
+                .build();
+    }
+
+    public static TreeRef tree(TreeVersion tree) {
+        return new TreeRef(WireRequests.mount(tree.getMount()), tree.getDirectory(), tree.getVersion());
+    }
+
+    public static DraftDetails draft(DraftInfo draft) {
+        return DraftDetails.newBuilder().setMount(draft.mount()).setInode(draft.inode()).setOrigin(draft.origin())
+                .setBaseVersion(draft.baseVersion()).setCreatedAtMs(draft.createdAtMillis()).build();
+    }
+
+    public static DraftInfo draft(DraftDetails draft) {
+        return new DraftInfo(draft.getMount(), draft.getInode(), draft.getOrigin(), draft.getBaseVersion(),
+                draft.getCreatedAtMs());
+    }
+
+    public static DraftConflict conflict(MergeConflict conflict) {
+        return DraftConflict.newBuilder().setPath(WireValues.wrap(conflict.path()))
+                .setDraft(WireDifferences.kind(conflict.draft())).setOrigin(WireDifferences.kind(conflict.origin()))
+                .setChangedPath(WireValues.wrap(conflict.changedPath())).build();
+    }
+
+    public static MergeConflict conflict(DraftConflict conflict) {
+        return new MergeConflict(conflict.getPath().toByteArray(), WireDifferences.kind(conflict.getDraft()),
+                WireDifferences.kind(conflict.getOrigin()), conflict.getChangedPath().toByteArray());
+    }
+
+    public static MergeDraftRequest request(String mount, long draft, MergeOptions options) {
+        return MergeDraftRequest.newBuilder().setMount(mount).setDraft(draft).setVersion(options.version())
+                .setWinner(winner(options.winner())).setDryRun(options.dryRun()).build();
+    }
+
+    private static MergeDraftRequest.Winner winner(MergeOptions.Winner winner) {
+        return switch (winner) {
+            case NONE -> MergeDraftRequest.Winner.WINNER_UNSPECIFIED;
+            case DRAFT -> MergeDraftRequest.Winner.WINNER_DRAFT;
+            case ORIGIN -> MergeDraftRequest.Winner.WINNER_ORIGIN;
+        };
+    }
+
+    /** Returns the options of a request, or fails with INVALID_ARGUMENT. */
+    public static MergeOptions options(MergeDraftRequest request) {
+        MergeOptions.Winner winner = switch (request.getWinner()) {
+            case WINNER_UNSPECIFIED -> MergeOptions.Winner.NONE;
+            case WINNER_DRAFT -> MergeOptions.Winner.DRAFT;
+            case WINNER_ORIGIN -> MergeOptions.Winner.ORIGIN;
+            case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the field winner of the merge request has the unknown value " + request.getWinnerValue());
+        };
+        return new MergeOptions(request.getVersion(), winner, request.getDryRun());
+    }
+}

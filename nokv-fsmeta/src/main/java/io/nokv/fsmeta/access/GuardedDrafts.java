@@ -1,0 +1,54 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** The {@link Drafts} of one user. A merge needs the right to read the draft and to write the origin, so a reviewer can publish another user's draft. */
+record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) implements Drafts {
+    @Override
+    public DraftInfo create(String mount, long origin, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        rights.requireWholeTrees("creating a draft");
+        long from = guard.requireSeen(mount, origin, version);
+        LongConsumer checked = guard.whileWritable(mount, toParent, progress);
+        return guard.change(List.of(mount), () -> all.drafts().create(mount, origin, from, toParent, toName, checked));
+    }
+
+    @Override
+    public List<DraftInfo> list(String mount) {
+        return guard.read(mount, 0, () -> all.drafts().list(mount),
+                part -> all.drafts().list(mount).stream().filter(draft -> part.has(draft.inode())).toList());
+    }
+
+    @Override
+    public MergeResult merge(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        rights.requireWholeTrees("merging a draft");
+        if (!options.dryRun()) {
+            rights.requireWrite(mount);
+        }
+        MergeOptions seen = options.withVersion(guard.requireSeen(mount, draft, options.version()));
+        long origin = get(mount, draft).origin();
+        if (options.dryRun()) {
+            guard.requireSeen(mount, origin, 0);
+            return all.drafts().merge(mount, draft, seen, progress);
+        }
+        LongConsumer checked = guard.whileWritableInOneCommit(mount, origin, progress);
+        return guard.change(List.of(mount), () -> all.drafts().merge(mount, draft, seen, checked));
+    }
+
+    @Override
+    public DraftInfo drop(String mount, long draft, boolean keepFiles) {
+        rights.requireWholeTrees("dropping a draft");
+        guard.requireWrite(mount, draft);
+        if (!keepFiles && rights.changeable(mount) != null) {
+            guard.requireWrite(mount, all.lookupInode(mount, draft, 0).parent());
+        }
+        return guard.change(List.of(mount), () -> all.drafts().drop(mount, draft, keepFiles));
+    }
+}

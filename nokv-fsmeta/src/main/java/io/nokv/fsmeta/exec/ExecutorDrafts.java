@@ -1,0 +1,45 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.exec.snapshot.DraftTable;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** The {@link Drafts} of an executor. Thread-safe. */
+record ExecutorDrafts(NamespaceParts parts, CallGate gate) implements Drafts {
+    @Override
+    public DraftInfo create(String mount, long origin, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        return gate.change(
+                () -> new TreeVersions(parts).createDraft(mount, origin, version, toParent, toName, progress));
+    }
+
+    @Override
+    public List<DraftInfo> list(String mount) {
+        return gate.read(mount, 0, reads -> DraftTable.list(reads.view, new Mounts.Registered(mount, reads.mount)));
+    }
+
+    @Override
+    public MergeResult merge(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        Supplier<MergeResult> merge = () -> {
+            Permissions.notForIdentities("merging a draft");
+            return parts.merges.merge(mount, draft, options, progress);
+        };
+        return options.dryRun() ? gate.call(merge) : gate.change(merge);
+    }
+
+    @Override
+    public DraftInfo drop(String mount, long draft, boolean keepFiles) {
+        return gate.change(() -> {
+            Permissions.notForIdentities("dropping a draft");
+            return parts.merges.dropDraft(mount, draft, keepFiles);
+        });
+    }
+}

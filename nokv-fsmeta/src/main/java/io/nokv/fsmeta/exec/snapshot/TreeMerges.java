@@ -1,0 +1,345 @@
+package io.nokv.fsmeta.exec.snapshot;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeOptions.Winner;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RollbackResult;
+import io.nokv.fsmeta.exec.change.ChangeSet;
+import io.nokv.fsmeta.exec.change.QuotaCheck;
+import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.request.Transactions;
+import io.nokv.fsmeta.exec.snapshot.EntryPairs.Pair;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.trash.Reclaimer;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.History;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges and rollbacks, each as one transaction. A merge checks every row of the origin that it has read, so a concurrent change of such a row makes it
+ * compare again. Thread-safe.
+ */
+public final class TreeMerges {
+    private static final long MEMORY_ALLOWANCE_BYTES = 64 << 10;
+
+    private final TxnRunner runner;
+    private final Ports ports;
+    private final Attempts attempts;
+    private final Mounts mounts;
+    private final Transactions transactions;
+    private final Reclaimer reclaimer;
+    private final Horizons horizons;
+
+    public TreeMerges(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, Transactions transactions,
+            Reclaimer reclaimer, Horizons horizons) {
+        this.runner = runner;
+        this.ports = ports;
+        this.attempts = attempts;
+        this.mounts = mounts;
+        this.transactions = transactions;
+        this.reclaimer = reclaimer;
+        this.horizons = horizons;
+    }
+
+    /** The memory and the progress of one call. */
+    private final class Work implements LongConsumer, AutoCloseable {
+        private final Reservation memory = new Reservation(ports.memory().transactions(), MEMORY_ALLOWANCE_BYTES);
+        private final LongConsumer progress;
+        private long changes;
+
+        Work(LongConsumer progress) {
+            this.progress = progress;
+        }
+
+        @Override
+        public void accept(long bytes) {
+            memory.add(bytes);
+            report(changes);
+        }
+
+        void report(long done) {
+            changes = done;
+            progress.accept(done);
+            ports.scheduler().makeWay();
+        }
+
+        @Override
+        public void close() {
+            memory.close();
+        }
+    }
+
+    /** Implements {@link Drafts#create}. */
+    public DraftInfo createDraft(TreeSide origin, SubtreeClone clone, long toParent) {
+        String mount = origin.reads.mountName;
+        runner.requireFormat(5, "a draft");
+        NamespaceReads latest = mounts.reads(runner.latest(), mount);
+        requireLive(latest, origin.top(), "the origin");
+        latest.requireDirectory(toParent);
+        if (isAtOrBelow(latest, toParent, origin.top())) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a draft inside its origin, directory "
+                    + origin.top() + " of mount " + mount + "; choose a path outside that directory");
+        }
+        long inode = clone.run((changes, top) -> DraftTable.add(changes, mount, top, origin.top()));
+        return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, latest.mount), inode);
+    }
+
+    /** Implements {@link Drafts#drop}. */
+    public DraftInfo dropDraft(String mount, long draft, boolean keepFiles) {
+        return transactions.run(changes -> {
+            NamespaceReads reads = mounts.reads(changes.txn, mount);
+            DraftInfo info = DraftTable.require(reads, draft).info();
+            DraftTable.delete(changes.txn, reads.mount, draft);
+            if (!keepFiles && isLive(reads, draft)) {
+                Entry entry = reads.entryOf(draft);
+                changes.apply(new Mutation.RemoveSubtree(mount, entry.parent(), entry.name()));
+            } else {
+                changes.txn.releasesHistory();
+            }
+            return info;
+        }).value();
+    }
+
+    /** Implements {@link Drafts#merge}. */
+    public MergeResult merge(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        runner.awaitDurable();
+        View view = options.version() == 0 ? runner.latest() : runner.viewAt(options.version());
+        try (History.Retention _ = runner.history().retain(view.version(), "merge"); Work work = new Work(progress)) {
+            NamespaceReads reads = mounts.reads(view, mount);
+            requireNotBeforeBase(DraftTable.require(mounts.reads(runner.latest(), mount), draft).info(),
+                    options.version());
+            TreeNode source = new TreeNode.Reader(reads).inode(draft);
+            if (options.dryRun()) {
+                return attemptMerge(null, runner.readVersion(), source, options, work);
+            }
+            Attempts.Done<MergeResult> done = keepingBlobs(source, true, () -> transactions.runLarge(
+                    changes -> attemptMerge(changes, changes.txn.version(), source, options, work),
+                    result -> !result.merged(), () -> work.accept(0)));
+            MergeResult result = done.value();
+            return new MergeResult(result.merged(), result.draftVersion(), done.version(), result.changes(),
+                    result.conflicts());
+        }
+    }
+
+    private static void requireNotBeforeBase(DraftInfo draft, long version) {
+        if (version != 0 && version < draft.baseVersion()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot merge version " + version + " of draft "
+                    + draft.inode() + ": the draft was created or merged at the later version " + draft.baseVersion());
+        }
+    }
+
+    /** @param changes null for a dry run */
+    private MergeResult attemptMerge(@Nullable ChangeSet changes, long version, TreeNode source, MergeOptions options,
+            Work work) {
+        String mount = source.reader().reads().mountName;
+        long reviewed = source.reader().reads().view.version();
+        NamespaceReads now = mounts.reads(runner.viewAt(version), mount);
+        DraftTable.Row row = DraftTable.require(now, source.inode());
+        DraftInfo draft = row.info();
+        requireNotBeforeBase(draft, options.version());
+        requireSeparate(now, draft);
+        if (reviewed <= draft.baseVersion()) {
+            // An earlier or concurrent merge has included this version.
+            return new MergeResult(changes != null, draft.baseVersion(), 0, 0, List.of());
+        }
+        work.memory.close();
+        try (History.Retention _ = runner.history().retain(draft.baseVersion(), "merge");
+                History.Retention _ = runner.history().retain(version, "merge")) {
+            NamespaceReads then = mounts.reads(runner.viewAt(draft.baseVersion()), mount);
+            TreeNode base = new TreeNode.Reader(then).inode(draft.inode());
+            TreeNode target = new TreeNode.Reader(now, key -> check(changes, key)).inode(draft.origin());
+            ChangedEntries changed = ChangedEntries.between(base, source, runner, work);
+            MergePlan plan = new MergePlan(changed, target, options.winner(),
+                    (path, directory) -> isRenamed(path, directory, then, row), work)
+                    .compute(new Pair(TreePath.TOP, target.entry().name(), base, source), target.entry().parent());
+            if (changes == null || (options.winner() == Winner.NONE && !plan.conflicts.isEmpty())) {
+                return new MergeResult(false, reviewed, 0, 0, plan.conflicts);
+            }
+            checkPath(changes, now, draft.origin());
+            long count = write(changes, new Pair(TreePath.TOP, target.entry().name(), target, source), plan, changed,
+                    ChangedEntries.UNKNOWN, work);
+            DraftTable.setBase(changes.txn, now.mount, draft, reviewed);
+            return new MergeResult(true, reviewed, 0, count, plan.conflicts);
+        }
+    }
+
+    private static void requireSeparate(NamespaceReads now, DraftInfo draft) {
+        requireLive(now, draft.inode(), "the draft");
+        requireLive(now, draft.origin(), "the origin of the draft");
+        if (isAtOrBelow(now, draft.inode(), draft.origin()) || isAtOrBelow(now, draft.origin(), draft.inode())) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot merge draft " + draft.inode()
+                    + " while it and its origin are inside one another; move one of them out");
+        }
+    }
+
+    /**
+     * Returns whether a directory of the origin came to its path by a rename since the last merge, or replaces one that was renamed. The base version
+     * shows the origin too, but without the renames of the last merge. The version of the directory's row rules those out.
+     */
+    private static boolean isRenamed(TreePath path, TreeNode directory, NamespaceReads then, DraftTable.Row draft) {
+        long origin = draft.info().origin();
+        NamespaceReads now = directory.reader().reads();
+        if (directory.inode() == origin || now.inode(directory.inode()).version() <= draft.writtenAt()
+                || then.directory(origin) == null) {
+            return false;
+        }
+        TreeNode.Reader reader = new TreeNode.Reader(then);
+        if (then.directory(directory.inode()) != null && isAtOrBelow(then, directory.inode(), origin)) {
+            return !reader.inode(directory.inode()).key().equals(directory.key());
+        }
+        TreeNode was = reader.inode(origin).resolve(path.bytes());
+        return was != null && now.directory(was.inode()) != null && isAtOrBelow(now, was.inode(), origin);
+    }
+
+    /** Implements {@link Namespace#rollback(String, long, long, long, FileName, LongConsumer)}. */
+    public RollbackResult rollback(String mount, long inode, long version, long directory, @Nullable FileName name,
+            LongConsumer progress) {
+        runner.awaitDurable();
+        View view = version == 0 ? runner.latest() : runner.viewAt(version);
+        try (History.Retention _ = runner.history().retain(view.version(), "rollback");
+                Work work = new Work(progress)) {
+            TreeNode source = new TreeNode.Reader(mounts.reads(view, mount)).inode(inode);
+            Attempts.Done<Long> done = keepingBlobs(source, false, () -> transactions.runLarge(
+                    changes -> attemptRollback(changes, source, directory, name, work), _ -> false,
+                    () -> work.accept(0)));
+            return new RollbackResult(done.version(), done.value());
+        }
+    }
+
+    private long attemptRollback(ChangeSet changes, TreeNode source, long directory, @Nullable FileName name,
+            Work work) {
+        String mount = source.reader().reads().mountName;
+        NamespaceReads now = mounts.reads(runner.viewAt(changes.txn.version()), mount);
+        now.requireDirectory(directory);
+        requireLive(now, directory, "the target of the rollback");
+        if (name == null && !TreeNode.isDirectory(source)) {
+            throw new NamespaceException(Reason.NOT_A_DIRECTORY, "cannot roll back directory " + directory
+                    + " of mount " + mount + " to inode " + source.inode() + ", which is not a directory");
+        }
+        if (name != null && directory == Namespace.ROOT_INODE && name.equals(NamespaceReads.TRASH_NAME)
+                && now.dentry(directory, name) == null) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "cannot roll back the trash of mount " + mount);
+        }
+        work.memory.close();
+        TreeNode.Reader reader = new TreeNode.Reader(now, key -> check(changes, key));
+        TreeNode target = name == null ? reader.inode(directory) : reader.lookup(directory, List.of(name)).getFirst();
+        Pair tops = new Pair(TreePath.TOP, name, target, source);
+        ChangedEntries changed = target == null
+                ? ChangedEntries.UNKNOWN
+                : ChangedEntries.between(target, source, runner, work);
+        MergePlan plan = new MergePlan(changed, target, Winner.DRAFT, (_, _) -> false, work).compute(tops, directory);
+        checkPath(changes, now, directory);
+        return write(changes, tops, plan, changed, changed, work);
+    }
+
+    /** Returns the number of changes. */
+    private static long write(ChangeSet changes, Pair tops, MergePlan plan, ChangedEntries sinceBase,
+            ChangedEntries differing, Work work) {
+        String mount = Objects.requireNonNull(tops.after()).reader().reads().mountName;
+        changes.deferQuotas();
+        EntryWriter writer = new EntryWriter(changes, mount, work::report);
+        new MergeWriter(writer, tops, plan.edits, differing, work).run(sinceBase.renames());
+        QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
+        changes.limitMemory(List.of());
+        changes.requireNotTooLarge();
+        return writer.count();
+    }
+
+    /**
+     * Keeps the blobs of a version while {@code action} runs, with the lease of a clone. Pinning the version in the action's own transaction would make
+     * a long one conflict with every move of the horizon.
+     *
+     * @param becomesBase whether the action stores the version as the base of the draft {@code source}
+     */
+    private <T> T keepingBlobs(TreeNode source, boolean becomesBase, Supplier<T> action) {
+        NamespaceReads reads = source.reader().reads();
+        Mounts.Registered mount = new Mounts.Registered(reads.mountName, reads.mount);
+        FileName lease = reclaimer.beginCopy(mount, reads.view.version());
+        try {
+            pin(source, becomesBase);
+            T result = action.get();
+            if (becomesBase) {
+                handOverPin(source);
+            }
+            return result;
+        } finally {
+            reclaimer.endCopy(mount, lease, true);
+        }
+    }
+
+    /**
+     * Restarts a move of the horizon that has read the drafts before the merge committed. On a single server, whose leases are in memory, it would
+     * otherwise see neither the new base nor the lease.
+     */
+    private void handOverPin(TreeNode source) {
+        try {
+            if (!runner.isDistributed()) {
+                pin(source, false);
+            }
+        } catch (NamespaceException | NokvException _) {
+            // The merge has committed and must not be reported as failed. Later merges read no blob of the base.
+        }
+    }
+
+    private void pin(TreeNode source, boolean asTree) {
+        NamespaceReads reads = source.reader().reads();
+        attempts.run(txn -> {
+            NamespaceReads latest = mounts.reads(txn, reads.mountName);
+            mounts.admit(txn, latest.mount, latest.mountName);
+            if (asTree) {
+                horizons.pinTree(txn, latest, reads.view.version(), source.inode());
+            } else {
+                horizons.pin(txn, latest, reads.view.version(), source.inode());
+            }
+            return true;
+        });
+    }
+
+    private static void check(@Nullable ChangeSet changes, byte[] key) {
+        if (changes != null) {
+            changes.limitMemory(List.of());
+            changes.txn.check(key);
+        }
+    }
+
+    /** Makes the commit fail if a directory or one of its ancestors is moved or removed meanwhile. */
+    private static void checkPath(ChangeSet changes, NamespaceReads now, long directory) {
+        for (long at = directory; at != 0; at = now.parentOf(at)) {
+            check(changes, Keys.inode(now.mount, at));
+        }
+    }
+
+    private static boolean isAtOrBelow(NamespaceReads reads, long directory, long ancestor) {
+        return reads.ancestors().nearestOrRoot(directory, at -> at == ancestor) == ancestor;
+    }
+
+    private static boolean isLive(NamespaceReads reads, long directory) {
+        return reads.directory(directory) != null && reads.rootOf(directory) == Namespace.ROOT_INODE;
+    }
+
+    private static void requireLive(NamespaceReads reads, long directory, String what) {
+        if (!isLive(reads, directory)) {
+            throw new NamespaceException(Reason.NOT_FOUND, what + ", directory " + directory + " of mount "
+                    + reads.mountName + ", has been removed; restore it from the trash if it is still there");
+        }
+    }
+}

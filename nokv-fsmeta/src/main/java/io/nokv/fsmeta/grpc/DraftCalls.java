@@ -1,0 +1,109 @@
+package io.nokv.fsmeta.grpc;
+
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RollbackResult;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireDrafts;
+import io.nokv.fsmeta.grpc.wire.WireRequests;
+import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.CreateDraftResponse;
+import io.nokv.proto.fsmeta.v1.DiffTreesRequest;
+import io.nokv.proto.fsmeta.v1.DraftConflict;
+import io.nokv.proto.fsmeta.v1.DraftDetails;
+import io.nokv.proto.fsmeta.v1.DropDraftRequest;
+import io.nokv.proto.fsmeta.v1.ListDraftsRequest;
+import io.nokv.proto.fsmeta.v1.ListDraftsResponse;
+import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
+import io.nokv.proto.fsmeta.v1.MergeDraftResponse;
+import io.nokv.proto.fsmeta.v1.RollbackRequest;
+import io.nokv.proto.fsmeta.v1.RollbackResponse;
+import io.nokv.proto.fsmeta.v1.SnapshotDiffResponse;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+
+/** The calls for drafts, and those that compare and roll back by path. */
+record DraftCalls(Namespace namespace) {
+    /** A stream reports progress after this many changes. */
+    private static final int CHANGES_PER_REPORT = 1_000;
+    private static final int BYTES_PER_MESSAGE = 256 << 10;
+
+    void bindTo(Binder binder) {
+        binder.bind(Rpc.LIST_DRAFTS, this::list);
+        binder.bind(Rpc.DROP_DRAFT, this::drop);
+    }
+
+    private ListDraftsResponse list(ListDraftsRequest request) {
+        return ListDraftsResponse.newBuilder().addAllDrafts(namespace.drafts()
+                .list(WireRequests.mount(request.getMount())).stream().map(WireDrafts::draft).toList()).build();
+    }
+
+    private DraftDetails drop(DropDraftRequest request) {
+        return WireDrafts.draft(namespace.drafts().drop(WireRequests.mount(request.getMount()), request.getDraft(),
+                request.getKeepFiles()));
+    }
+
+    void diff(DiffTreesRequest request, AnswerStream.Outlet<SnapshotDiffResponse> to) {
+        SnapshotDiffs.send(namespace.diffTrees(WireDrafts.tree(request.getBefore()),
+                WireDrafts.tree(request.getAfter()), _ -> to.makeWay()), to);
+    }
+
+    void rollback(RollbackRequest request, AnswerStream.Outlet<RollbackResponse> to) {
+        String mount = WireRequests.mount(request.getMount());
+        LongConsumer progress = reporting(to, changes -> RollbackResponse.newBuilder().setChanges(changes).build());
+        boolean byInode = request.getInode() != 0 || request.getDirectory() != 0 || !request.getName().isEmpty();
+        if (byInode == !request.getPath().isEmpty()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a rollback request must have either a path, or an inode and a directory");
+        }
+        RollbackResult result = byInode
+                ? namespace.rollback(mount, request.getInode(), request.getVersion(), request.getDirectory(),
+                        request.getName().isEmpty() ? null : FileName.of(request.getName().toByteArray()), progress)
+                : namespace.rollback(mount, request.getPath().toByteArray(), request.getVersion(), progress);
+        to.send(RollbackResponse.newBuilder().setChanges(result.changes()).setCommitVersion(result.commitVersion())
+                .setDone(true).build());
+    }
+
+    void create(CloneSubtreeRequest request, AnswerStream.Outlet<CreateDraftResponse> to) {
+        DraftInfo draft = namespace.drafts().create(WireRequests.mount(request.getMount()), request.getDirectory(),
+                request.getVersion(), request.getToParent(), FileName.of(request.getToName().toByteArray()),
+                reporting(to, entries -> CreateDraftResponse.newBuilder().setEntries(entries).build()));
+        to.send(CreateDraftResponse.newBuilder().setDraft(WireDrafts.draft(draft)).build());
+    }
+
+    void merge(MergeDraftRequest request, AnswerStream.Outlet<MergeDraftResponse> to) {
+        MergeResult result = namespace.drafts().merge(WireRequests.mount(request.getMount()), request.getDraft(),
+                WireDrafts.options(request),
+                reporting(to, changes -> MergeDraftResponse.newBuilder().setChanges(changes).build()));
+        MergeDraftResponse.Builder message = MergeDraftResponse.newBuilder();
+        int bytes = 0;
+        for (MergeConflict conflict : result.conflicts()) {
+            if (bytes >= BYTES_PER_MESSAGE) {
+                to.send(message.build());
+                message.clear();
+                bytes = 0;
+            }
+            DraftConflict encoded = WireDrafts.conflict(conflict);
+            message.addConflicts(encoded);
+            bytes += encoded.getSerializedSize();
+        }
+        to.send(message.setDone(true).setMerged(result.merged()).setChanges(result.changes())
+                .setDraftVersion(result.draftVersion()).setCommitVersion(result.commitVersion()).build());
+    }
+
+    private static <R> LongConsumer reporting(AnswerStream.Outlet<R> to, LongFunction<R> message) {
+        long[] reported = new long[1];
+        return done -> {
+            to.makeWay();
+            if (Math.abs(done - reported[0]) >= CHANGES_PER_REPORT) {
+                reported[0] = done;
+                to.send(message.apply(done));
+            }
+        };
+    }
+}

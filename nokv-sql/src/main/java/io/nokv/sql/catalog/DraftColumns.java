@@ -1,0 +1,80 @@
+package io.nokv.sql.catalog;
+
+import static io.nokv.sql.catalog.TableColumn.bigint;
+import static io.nokv.sql.catalog.TableColumn.text;
+import static io.nokv.sql.catalog.TableColumn.timestamp;
+
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.RollbackResult;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The columns and source rows of the functions on drafts, and of those that compare and roll back by path. */
+public final class DraftColumns {
+    /** A draft with its paths, which are null for a directory that is deleted or hidden from the user. */
+    public record DraftRow(DraftInfo draft, @Nullable String path, @Nullable String originPath) {}
+
+    /** A difference, with the version of the second tree. */
+    public record PathDiffRow(Difference difference, long version) {}
+
+    static final List<TableColumn> DRAFTS = List.of(
+            text("mount", EntryColumns.MOUNT_LENGTH, "Mount of the draft", (_, s) -> ((DraftRow) s).draft.mount()),
+            bigint("inode", "Inode number of the draft's directory", (_, s) -> ((DraftRow) s).draft.inode()),
+            text("draft_path", EntryColumns.PATH_LENGTH, "Path of the draft", (_, s) -> ((DraftRow) s).path)
+                    .asNullable(),
+            text("origin_path", EntryColumns.PATH_LENGTH, "Path of the origin; NULL if it is deleted or not visible",
+                    (_, s) -> ((DraftRow) s).originPath).asNullable(),
+            bigint("base_version", "Version of the draft at its creation, or the last one that was merged",
+                    (_, s) -> ((DraftRow) s).draft.baseVersion()),
+            timestamp("created_at", "Time when the draft was created",
+                    (_, s) -> ((DraftRow) s).draft.createdAtMillis()));
+
+    static final List<TableColumn> DIFFERENCES = List.of(
+            text("kind", 8, "CREATED, REMOVED or CHANGED", (_, s) -> difference(s).kind().name()),
+            text("relative_path", EntryColumns.PATH_LENGTH, "Path below the two directories; empty for themselves",
+                    (_, s) -> NameEscapes.escape(
+                            Objects.requireNonNullElse(difference(s).pathAfter(), difference(s).pathBefore()))),
+            text("type", 12, "Type of the entry", (_, s) -> difference(s).attributes().type().name()),
+            bigint("size_before", "Size in bytes in the first tree; NULL for a created entry",
+                    (_, s) -> difference(s).before() == null ? null : difference(s).before().size()).asNullable(),
+            bigint("size_after", "Size in bytes in the second tree; NULL for a removed entry",
+                    (_, s) -> difference(s).after() == null ? null : difference(s).after().size()).asNullable(),
+            text("changes", 48, "Comma-separated list of what differs: size, mode, uid, gid, mtime, xattrs, content",
+                    (_, s) -> TableFunction.DiffRow.changes(difference(s))),
+            bigint("to_version", "Version of the second tree", (_, s) -> ((PathDiffRow) s).version));
+
+    static final List<TableColumn> CONFLICTS = List.of(
+            text("relative_path", EntryColumns.PATH_LENGTH, "Path below the draft and the origin",
+                    (_, s) -> NameEscapes.escape(((MergeConflict) s).path())),
+            text("in_draft", 8, "CREATED, REMOVED, RENAMED or CHANGED", (_, s) -> ((MergeConflict) s).draft().name()),
+            text("in_origin", 8, "CREATED, REMOVED, RENAMED or CHANGED", (_, s) -> ((MergeConflict) s).origin().name()),
+            text("changed_path", EntryColumns.PATH_LENGTH,
+                    "First changed path below a removed or renamed directory; otherwise relative_path",
+                    (_, s) -> NameEscapes.escape(((MergeConflict) s).changedPath())));
+
+    static final List<TableColumn> MERGE = List.of(
+            bigint("changes", "Number of entries created, changed, renamed or removed",
+                    (_, s) -> ((MergeResult) s).changes()),
+            bigint("conflicts", "Number of conflicts that the winner decided",
+                    (_, s) -> (long) ((MergeResult) s).conflicts().size()),
+            bigint("base_version", "Version of the draft that was merged", (_, s) -> ((MergeResult) s).draftVersion()),
+            bigint("commit_version", "First version at which the origin has the changes",
+                    (_, s) -> ((MergeResult) s).commitVersion()));
+
+    static final List<TableColumn> ROLLBACK = List.of(
+            bigint("changes", "Number of entries created, changed, renamed or removed",
+                    (_, s) -> ((RollbackResult) s).changes()),
+            bigint("commit_version", "First version that has the changes",
+                    (_, s) -> ((RollbackResult) s).commitVersion()));
+
+    private DraftColumns() {}
+
+    private static Difference difference(Object row) {
+        return ((PathDiffRow) row).difference;
+    }
+}

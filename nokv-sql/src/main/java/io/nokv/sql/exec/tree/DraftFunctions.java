@@ -1,0 +1,162 @@
+package io.nokv.sql.exec.tree;
+
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RollbackResult;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.sql.catalog.DraftColumns.DraftRow;
+import io.nokv.sql.catalog.DraftColumns.PathDiffRow;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.scan.Source;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The table functions on drafts, and those that compare and roll back by path. */
+final class DraftFunctions {
+    private static final int CONFLICTS_IN_MESSAGE = 5;
+    private static final int CONFLICT_BYTES = 100;
+
+    private DraftFunctions() {}
+
+    private static NamespacePath path(Execution x, Object argument) {
+        return NamespacePath.parse(FunctionScans.path(argument), x.mount());
+    }
+
+    /** Returns the draft at a path, which is resolved at the statement's version. */
+    private static DraftInfo draft(Execution x, Object argument) {
+        NamespacePath path = path(x, argument);
+        long inode = path.directory(x.views().current()).inode();
+        return x.namespace().drafts().list(path.mount()).stream().filter(draft -> draft.inode() == inode).findFirst()
+                .orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND,
+                        "directory " + path + " is not a draft; DRAFTS() lists the drafts"));
+    }
+
+    /** @param a path, to_path, from_version, to_version */
+    static Source treeDiff(Execution x, Object[] a) {
+        return diff(x, tree(path(x, a[0]), x.views().ofSnapshot(a[2])),
+                tree(path(x, a[1]), x.views().ofSnapshot(a[3])));
+    }
+
+    private static TreeRef tree(NamespacePath path, NamespaceView view) {
+        return new TreeRef(path.mount(), path.directory(view).inode(), view.version());
+    }
+
+    /** @param a path, version */
+    static Source draftDiff(Execution x, Object[] a) {
+        DraftInfo draft = draft(x, a[0]);
+        return diff(x, draft.base(), draft.at(x.views().ofSnapshot(a[1]).version()));
+    }
+
+    private static Source diff(Execution x, TreeRef before, TreeRef after) {
+        Rows<Difference> rows = x.namespace().diffTrees(before, after, DiffScan.charging(x));
+        return new Source() {
+            @Override
+            public @Nullable PathDiffRow next() {
+                Difference next = rows.next();
+                return next == null ? null : new PathDiffRow(next, after.version());
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        };
+    }
+
+    /** @param a path, version */
+    static RollbackResult rollback(Execution x, Object[] a) {
+        NamespacePath path = path(x, a[0]);
+        return x.namespace().rollback(path.mount(), NameEscapes.unescape(path.path()),
+                FunctionScans.number(a[1], "version"), _ -> x.tick());
+    }
+
+    /** @param a path, to_path, version */
+    static DraftRow create(Execution x, Object[] a) {
+        NamespacePath origin = path(x, a[0]);
+        NamespacePath to = path(x, a[1]);
+        if (!origin.mount().equals(to.mount())) {
+            throw new NamespaceException(Reason.CROSS_MOUNT,
+                    "cannot create a draft of " + origin + " at " + to + ": they are in different mounts");
+        }
+        TreeRef from = tree(origin, x.views().ofSnapshot(a[2]));
+        return row(x, x.namespace().drafts().create(from.mount(), from.directory(), from.version(),
+                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick()));
+    }
+
+    static List<DraftRow> list(Execution x) {
+        return x.namespace().mounts().stream().flatMap(mount -> x.namespace().drafts().list(mount.name()).stream())
+                .map(draft -> row(x, draft)).toList();
+    }
+
+    private static DraftRow row(Execution x, DraftInfo draft) {
+        try (NamespaceView latest = x.namespace().view(0)) {
+            return new DraftRow(draft, pathOf(latest, draft.mount(), draft.inode()),
+                    pathOf(latest, draft.mount(), draft.origin()));
+        }
+    }
+
+    private static @Nullable String pathOf(NamespaceView view, String mount, long directory) {
+        try {
+            return NameEscapes.escape(view.pathOf(mount, directory));
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** @param a path, version */
+    static List<MergeConflict> conflicts(Execution x, Object[] a) {
+        List<MergeConflict> conflicts = run(x, a, MergeOptions.DEFAULT.asDryRun()).conflicts();
+        conflicts.forEach(
+                one -> x.budget().charge((long) CONFLICT_BYTES + one.path().length + one.changedPath().length));
+        return conflicts;
+    }
+
+    /** @param a path, version, winner */
+    static MergeResult merge(Execution x, Object[] a) {
+        MergeOptions.Winner winner = switch (a[2] == null ? "" : ((String) a[2]).toUpperCase(Locale.ROOT)) {
+            case "" -> MergeOptions.Winner.NONE;
+            case "DRAFT" -> MergeOptions.Winner.DRAFT;
+            case "ORIGIN" -> MergeOptions.Winner.ORIGIN;
+            default ->
+                throw SqlState.INVALID_PARAMETER.failure("the argument winner must be DRAFT or ORIGIN, not " + a[2]);
+        };
+        MergeResult result = run(x, a, MergeOptions.DEFAULT.withWinner(winner));
+        if (!result.merged()) {
+            int count = result.conflicts().size();
+            throw SqlState.CONDITION_FAILED.failure("cannot merge " + a[0] + " because of " + count
+                    + (count == 1 ? " conflict: " : " conflicts: ")
+                    + result.conflicts().stream().limit(CONFLICTS_IN_MESSAGE).map(MergeConflict::toString)
+                            .collect(Collectors.joining(", "))
+                    + "; DRAFT_CONFLICTS lists all, and winner => 'DRAFT' or 'ORIGIN' decides them");
+        }
+        return result;
+    }
+
+    private static MergeResult run(Execution x, Object[] a, MergeOptions options) {
+        DraftInfo draft = draft(x, a[0]);
+        return x.namespace().drafts().merge(draft.mount(), draft.inode(),
+                options.withVersion(x.views().ofSnapshot(a[1]).version()), _ -> x.tick());
+    }
+
+    /** @param a path, keep_files */
+    static DraftRow drop(Execution x, Object[] a) {
+        DraftRow row = row(x, draft(x, a[0]));
+        x.namespace().drafts().drop(row.draft().mount(), row.draft().inode(), Boolean.TRUE.equals(a[1]));
+        return row;
+    }
+}
