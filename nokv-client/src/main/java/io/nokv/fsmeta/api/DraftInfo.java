@@ -18,4 +18,10 @@ public record DraftInfo(String mount, long inode, long origin, long baseVersion,
     public TreeRef at(long version) {
         return new TreeRef(mount, inode, version);
     }
+
+    /** Returns the error for a directory that is not a draft. */
+    public static NamespaceException notFound(String mount, long directory) {
+        return new NamespaceException(Reason.NOT_FOUND, "directory " + directory + " of mount " + mount
+                + " is not a draft; list the drafts to find its path");
+    }
 }

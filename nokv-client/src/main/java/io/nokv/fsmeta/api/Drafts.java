@@ -19,7 +19,7 @@ public interface Drafts {
     /** Returns the draft that has this directory, or fails with NOT_FOUND. */
     default DraftInfo get(String mount, long draft) {
         return list(mount).stream().filter(one -> one.inode() == draft).findFirst()
-                .orElseThrow(() -> notADraft(mount, draft));
+                .orElseThrow(() -> DraftInfo.notFound(mount, draft));
     }
 
     /**
@@ -40,10 +40,4 @@ public interface Drafts {
      * @throws NamespaceException NOT_FOUND
      */
     DraftInfo drop(String mount, long draft, boolean keepFiles);
-
-    /** Returns the error for a directory that is not a draft. */
-    static NamespaceException notADraft(String mount, long directory) {
-        return new NamespaceException(Reason.NOT_FOUND, "directory " + directory + " of mount " + mount
-                + " is not a draft; list the drafts to find its path");
-    }
 }

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.DraftInfo;
-import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -84,7 +83,7 @@ public final class DraftTable {
         byte[] key = Keys.draft(reads.mount, Math.max(0, draft));
         View.Versioned row = reads.view.getVersioned(key);
         if (row == null) {
-            throw Drafts.notADraft(reads.mountName, draft);
+            throw DraftInfo.notFound(reads.mountName, draft);
         }
         return new Row(info(reads.mountName, key, row.value(), row.version()), row.version());
     }
