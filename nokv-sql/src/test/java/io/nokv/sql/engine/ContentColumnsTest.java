@@ -221,4 +221,13 @@ class ContentColumnsTest {
         return sql.engine.forClients(access::as, access::isAdministrator)
                 .open(new SqlEngine.SessionOptions(MOUNT, user, user, ZoneOffset.UTC));
     }
+
+    @Test
+    void anotherLocationDropsThePinnedMtimeOfALocalFile() {
+        set(sql.fs.file(ROOT, "local"), Content.ofLocation(3, "file:///data/f").withMtimePin(5));
+        sql.update("UPDATE files SET checksum = 'sum' WHERE path = '/local'");
+        assertEquals("mtime:5", sql.value("SELECT version_id FROM files WHERE path = '/local'"));
+        sql.update("UPDATE files SET location = 's3://b/f' WHERE path = '/local'");
+        assertEquals(List.of("NULL"), sql.lines("SELECT version_id FROM files WHERE path = '/local'"));
+    }
 }
