@@ -197,9 +197,9 @@ class TreeCalls(Calls):
             return False
         return at.inode == ROOT_INODE
 
-    def _differences(self, method: str, request: pb.SnapshotDiffRequest | pb.DiffTreesRequest, before: int,
-                     after: int) -> Iterator[Difference]:
-        for response in self._stream(method, request, pb.SnapshotDiffResponse):
+    @staticmethod
+    def _differences(responses: Iterator[pb.SnapshotDiffResponse], before: int, after: int) -> Iterator[Difference]:
+        for response in responses:
             for found in response.differences:
                 yield Difference(
                     enum_name(pb.SnapshotDifference.Kind, found.kind), found.inode,
@@ -217,7 +217,7 @@ class TreeCalls(Calls):
             yield from self.diff_trees(path, before=before, after=after)
             return
         request = pb.SnapshotDiffRequest(mount=self.mount, directory=directory, from_version=before, to_version=after)
-        yield from self._differences("SnapshotDiff", request, before, after)
+        yield from self._differences(self._stream("SnapshotDiff", request, pb.SnapshotDiffResponse), before, after)
 
     def diff_trees(self, path: PathLike, to_path: PathLike | None = None, *, before: int = 0, after: int = 0) -> Iterator[Difference]:
         """Yields the differences between `path` at `before` and `to_path` at `after`, by path. `to_path` defaults to `path`."""
@@ -226,7 +226,7 @@ class TreeCalls(Calls):
         request = pb.DiffTreesRequest(
             before=pb.TreeVersion(mount=self.mount, directory=self._inode(path, before), version=before),
             after=pb.TreeVersion(mount=self.mount, directory=self._inode(path if to_path is None else to_path, after), version=after))
-        return self._differences("DiffTrees", request, before, after)
+        return self._differences(self._stream("DiffTrees", request, pb.SnapshotDiffResponse), before, after)
 
     def rollback(self, path: str | bytes, version: int) -> RolledBack:
         """Makes a path hold what it held at a version, in one transaction. Replaced and removed entries go to the trash."""

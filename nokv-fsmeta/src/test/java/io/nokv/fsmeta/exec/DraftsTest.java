@@ -345,6 +345,19 @@ class DraftsTest {
     }
 
     @Test
+    void aRollbackLinksAMissingNameToTheFileThatStays() {
+        ds = fs.mkdir(ROOT, "ds");
+        long file = fs.file(ds, "z", 1);
+        fs.link(file, ds, "a");
+        long version = fs.namespace().readVersion();
+        fs.unlink(ds, "a");
+        long copy = fs.namespace().cloneSubtree(MOUNT, ds, 0, ROOT, FileName.of("copy"), _ -> {});
+        rollback("/ds", version);
+        fs.namespace().rollback(MOUNT, ds, version, copy, null, _ -> {});
+        assertEquals(List.of(file, inode("/copy/z")), List.of(inode("/ds/a"), inode("/copy/a")));
+    }
+
+    @Test
     void aRollbackOfMoreRowsThanACallMayWriteIsOneCommit() {
         ds = fs.mkdir(ROOT, "ds");
         long empty = fs.namespace().readVersion();

@@ -136,6 +136,11 @@ final class ChangedEntries {
                 : null;
     }
 
+    /** Returns whether no more than {@code limit} names are known to need a comparison. */
+    boolean hasAtMost(int limit) {
+        return isKnown && names.values().stream().mapToLong(Set::size).sum() <= limit;
+    }
+
     List<Rename> renames() {
         return renames;
     }

@@ -216,7 +216,7 @@ final class MergeWriter {
             return;
         }
         Long known = linked.get(source.inode());
-        long inode = known != null ? known : uneditedLink(source);
+        long inode = known != null ? known : keptLink(source);
         if (inode == 0) {
             inode = writer.create(at, source);
         } else {
@@ -232,13 +232,15 @@ final class MergeWriter {
     }
 
     /** Returns an equal file that the target keeps at another path of a hard-linked source, or 0. */
-    private long uneditedLink(TreeNode source) {
+    private long keptLink(TreeNode source) {
         TreeNode target = tops.before();
         if (target == null || !TreeNode.isDirectory(target)) {
             return 0;
         }
         for (Place place : placesOf(source, tops.after())) {
-            TreeNode other = isEdited(place.path()) ? null : target.resolve(place.path());
+            // A rename can carry an edited path to a place where its file is changed.
+            boolean stays = movesByOldName.isEmpty() || !isEdited(place.path());
+            TreeNode other = stays ? target.resolve(place.path()) : null;
             if (other != null && TreeNode.areEqual(other, source) && hasNoOutsideName(other)) {
                 return other.inode();
             }

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeMerges {
     private static final long MEMORY_ALLOWANCE_BYTES = 64 << 10;
+    private static final int MAX_PLANNED_ROLLBACK_NAMES = 10_000;
 
     private final TxnRunner runner;
     private final Ports ports;
@@ -175,7 +176,8 @@ public final class TreeMerges {
                 return new MergeResult(false, reviewed, 0, 0, plan.conflicts);
             }
             checkPath(changes, now, draft.origin());
-            long count = write(changes, new Pair(TreePath.TOP, target.entry().name(), target, source), plan, changed,
+            long count = write(changes, new Pair(TreePath.TOP, target.entry().name(), target, source), plan.edits,
+                    changed,
                     ChangedEntries.UNKNOWN, work);
             DraftTable.setBase(changes.txn, now.mount, draft, reviewed);
             return new MergeResult(true, reviewed, 0, count, plan.conflicts);
@@ -246,18 +248,21 @@ public final class TreeMerges {
         ChangedEntries changed = target == null
                 ? ChangedEntries.UNKNOWN
                 : ChangedEntries.between(target, source, runner, work);
-        MergePlan plan = new MergePlan(changed, target, Winner.DRAFT, (_, _) -> false, work).compute(tops, directory);
+        // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
+        List<MergePlan.Edit> edits = changed.hasAtMost(MAX_PLANNED_ROLLBACK_NAMES)
+                ? new MergePlan(changed, target, Winner.DRAFT, (_, _) -> false, work).compute(tops, directory).edits
+                : List.of(new MergePlan.Edit(directory, tops, true));
         checkPath(changes, now, directory);
-        return write(changes, tops, plan, changed, changed, work);
+        return write(changes, tops, edits, changed, changed, work);
     }
 
     /** Returns the number of changes. */
-    private static long write(ChangeSet changes, Pair tops, MergePlan plan, ChangedEntries sinceBase,
+    private static long write(ChangeSet changes, Pair tops, List<MergePlan.Edit> edits, ChangedEntries sinceBase,
             ChangedEntries differing, Work work) {
         String mount = Objects.requireNonNull(tops.after()).reader().reads().mountName;
         changes.deferQuotas();
         EntryWriter writer = new EntryWriter(changes, mount, work::report);
-        new MergeWriter(writer, tops, plan.edits, differing, work).run(sinceBase.renames());
+        new MergeWriter(writer, tops, edits, differing, work).run(sinceBase.renames());
         QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
         changes.limitMemory(List.of());
         changes.requireNotTooLarge();
