@@ -2,12 +2,15 @@ package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.Xattr;
 import java.time.Instant;
@@ -38,6 +41,8 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         SharedInodes shared, long nowNs, String onBehalfOf) {
     /** The client sends concurrent calls in one message. */
     private static final int CONCURRENT_LOOKUPS = 64;
+    /** From this many names of one directory on, a scan costs less than a lookup for each. */
+    private static final int MIN_SCANNED_NAMES = 64;
 
     WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters) {
         this(namespace, mount, options, source, counters, new SharedInodes(source.comparesCtime()),
@@ -119,9 +124,35 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         if (directory.empty) {
             return Collections.nCopies(names.size(), null);
         }
-        return listing == null
+        if (listing != null) {
+            return names.stream().<@Nullable Entry>map(listing::get).toList();
+        }
+        return source.isSparse() || names.size() < MIN_SCANNED_NAMES
                 ? lookUp(directory.inode, names)
-                : names.stream().<@Nullable Entry>map(listing::get).toList();
+                : scan(directory.inode, names);
+    }
+
+    /** Reads one page of the directory from the first name on, and looks up only the names that the page does not cover. */
+    private List<@Nullable Entry> scan(long directory, List<FileName> names) {
+        FileName first = names.getFirst();
+        DirPage page;
+        try {
+            page = namespace.readDirPlus(mount, directory, first, Math.min(names.size(), Namespace.MAX_PAGE), 0);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            // Lookups need only the permission to search a directory.
+            return lookUp(directory, names);
+        }
+        Map<FileName, @Nullable Entry> found = HashMap.newHashMap(names.size());
+        page.entries().forEach(entry -> found.put(entry.name(), entry));
+        FileName last = page.next();
+        List<FileName> uncovered = names.stream()
+                .filter(name -> name.compareTo(first) <= 0 || (last != null && name.compareTo(last) > 0)).toList();
+        Iterator<FileName> next = uncovered.iterator();
+        lookUp(directory, uncovered).forEach(entry -> found.put(next.next(), entry));
+        return names.stream().<@Nullable Entry>map(found::get).toList();
     }
 
     List<@Nullable Entry> lookUp(long directory, List<FileName> names) {

@@ -15,6 +15,8 @@ import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,6 +151,37 @@ class ParallelScanTest {
                     })).run();
             assertEquals(List.of(1L, 0L), List.of(report.vanished(), report.deleted()));
             assertEquals(inodes, namespace.quota(MOUNT, Namespace.ROOT_INODE).usedInodes());
+        }
+    }
+
+    @Test
+    void aRepeatedImportScansALargeDirectoryInsteadOfLookingUpEachName() throws IOException {
+        create("d", 600, "f");
+        try (NamespaceUnderTest database = TestStore.KV.namespace()) {
+            AtomicInteger lookups = new AtomicInteger();
+            Namespace counting = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(),
+                    new Class<?>[]{Namespace.class}, (_, method, arguments) -> {
+                        if (method.getName().equals("batchLookup")) {
+                            lookups.addAndGet(((List<?>) arguments[2]).size());
+                        }
+                        try {
+                            return method.invoke(database.namespace(), arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+            ImportOptions keeping = options(THREADS).withDelete(false);
+            new TreeImport(counting, keeping).run();
+            assertEquals(601, new TreeImport(counting, keeping).run().unchanged());
+            assertTrue(lookups.get() < 10, "lookups: " + lookups);
+
+            // The stored names that the source has lost fill the page, so the last names are beyond it.
+            for (int i = 100; i < 300; i++) {
+                Files.delete(source.resolve("d/f" + i));
+            }
+            create("d", 50, "f5x");
+            ImportReport report = new TreeImport(counting, keeping).run();
+            assertEquals(List.of(50L, 400L), List.of(report.created(), report.unchanged()));
         }
     }
 
