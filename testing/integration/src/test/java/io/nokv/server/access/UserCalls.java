@@ -86,7 +86,8 @@ final class UserCalls {
             entry("owner_quotas", List.of("INSERT INTO owner_quotas (owner, id, limit_inodes) VALUES ('USER', 0, 1)")),
             entry("snapshots", List.of("SELECT * FROM snapshots WHERE root_inode = :snapshotRoot")),
             entry("subtrees", List.of()),
-            entry("sources", List.of("SELECT drop_source(:directoryPath)", "SELECT wait_for_source('/hid/in/out0')")),
+            entry("sources", List.of("SELECT drop_source(:directoryPath)", "SELECT wait_for_source('/hid/in/out0')",
+ "SELECT compare_source(:directoryPath)", "SELECT path, problems, rejected_events FROM sources")),
             entry("sessions", List.of("DELETE FROM sessions WHERE session = :session")),
             entry("open_files", List.of()), entry("locks", List.of()),
             entry("changes", List.of("SELECT * FROM changes WHERE starts_with(path, :path)",
@@ -179,7 +180,7 @@ final class UserCalls {
             "/debug/vars", "/debug/vars?names=true");
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
             "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt", "acls",
-            "unconfirmed", "backups", "restore");
+            "unconfirmed", "source-problems", "backups", "restore");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.StoreUsage;
@@ -81,7 +82,7 @@ class MonitoringTest {
             Source source = namespace.sources().change("default", Namespace.ROOT_INODE,
                     new SourceChange.Claim("file:///data", "none", "follower", 5_000));
             namespace.sources().change("default", Namespace.ROOT_INODE,
-                    new SourceChange.Report(source.lease().token(), 0, 0, 0, "", "", false));
+                    new SourceChange.Report(source.lease().token(), 0, 0, 0, "", "", false, new SourceHealth(1, 0, 0, SourceHealth.AccessTimes.UNKNOWN, List.of(), SourceHealth.Answers.NONE)));
             return client
                     .send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/metrics")).build(),
                             BodyHandlers.ofString())
