@@ -87,7 +87,7 @@ final class UserCalls {
             entry("snapshots", List.of("SELECT * FROM snapshots WHERE root_inode = :snapshotRoot")),
             entry("subtrees", List.of()),
             entry("sources", List.of("SELECT drop_source(:directoryPath)", "SELECT wait_for_source('/hid/in/out0')",
- "SELECT compare_source(:directoryPath)", "SELECT path, problems, rejected_events FROM sources")),
+                    "SELECT compare_source(:directoryPath)", "SELECT path, problems, rejected_events FROM sources")),
             entry("sessions", List.of("DELETE FROM sessions WHERE session = :session")),
             entry("open_files", List.of()), entry("locks", List.of()),
             entry("changes", List.of("SELECT * FROM changes WHERE starts_with(path, :path)",

@@ -82,7 +82,8 @@ class MonitoringTest {
             Source source = namespace.sources().change("default", Namespace.ROOT_INODE,
                     new SourceChange.Claim("file:///data", "none", "follower", 5_000));
             namespace.sources().change("default", Namespace.ROOT_INODE,
-                    new SourceChange.Report(source.lease().token(), 0, 0, 0, "", "", false, new SourceHealth(1, 0, 0, SourceHealth.AccessTimes.UNKNOWN, List.of(), SourceHealth.Answers.NONE)));
+                    new SourceChange.Report(source.lease().token(), 0, 0, 0, "", "", false, new SourceHealth(1, 0, 0,
+                            SourceHealth.AccessTimes.UNKNOWN, List.of(), SourceHealth.Answers.NONE)));
             return client
                     .send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/metrics")).build(),
                             BodyHandlers.ofString())
