@@ -176,3 +176,19 @@ tests:
       - expr: count by (alertname, consumer) (ALERTS{alertstate="firing"})
         eval_time: 28m
         exp_samples: [{ labels: '{alertname="NokvConsumerExpired", consumer="lost"}', value: 1 }]
+
+  - name: a set-aside change fires at once, and a failure or a missing directory only if it lasts
+    interval: 1m
+    input_series:
+      - { series: 'nokv_consumer_set_aside{job="j", instance="a", mount="1", consumer="picky"}', values: "0x16 2x3" }
+      - { series: 'nokv_consumer_failing{job="j", instance="a", mount="1", consumer="stuck"}', values: "1x20" }
+      - { series: 'nokv_consumer_failing{job="j", instance="a", mount="1", consumer="retried"}', values: "1x5 0x15" }
+      - { series: 'nokv_consumer_directory_gone{job="j", instance="a", mount="1", consumer="orphan"}', values: "1x20" }
+      - { series: 'nokv_consumer_directory_gone{job="j", instance="a", mount="1", consumer="replaced"}', values: "0x15 1x5" }
+    promql_expr_test:
+      - expr: count by (alertname, consumer) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="NokvConsumerSetAside", consumer="picky"}', value: 1 }
+          - { labels: '{alertname="NokvConsumerFailing", consumer="stuck"}', value: 1 }
+          - { labels: '{alertname="NokvConsumerDirectoryGone", consumer="orphan"}', value: 1 }

@@ -134,3 +134,17 @@ groups:
         expr: max by (job, mount, consumer) (nokv_consumer_expired) == 1
         labels: { severity: critical }
         annotations: { summary: "Consumer {{ $labels.consumer }} of mount {{ $labels.mount }} has missed changes", description: "The journal has deleted changes that the consumer had not finished." }
+      - alert: NokvConsumerFailing
+        expr: max by (job, mount, consumer) (nokv_consumer_failing) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "Consumer {{ $labels.consumer }} of mount {{ $labels.mount }} keeps failing", description: "The column last_error of the table consumers has the reason." }
+      - alert: NokvConsumerSetAside
+        expr: max by (job, mount, consumer) (nokv_consumer_set_aside) > 0
+        labels: { severity: warning }
+        annotations: { summary: "Consumer {{ $labels.consumer }} of mount {{ $labels.mount }} has set {{ $value }} changes aside", description: "Requeue or delete them in the table set_aside_changes." }
+      - alert: NokvConsumerDirectoryGone
+        expr: max by (job, mount, consumer) (nokv_consumer_directory_gone) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The directory of consumer {{ $labels.consumer }} of mount {{ $labels.mount }} is gone", description: "It receives no new changes." }

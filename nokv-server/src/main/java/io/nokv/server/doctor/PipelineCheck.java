@@ -42,6 +42,12 @@ public final class PipelineCheck {
             new Rule(CONSUMERS, "nokv_consumer_expired", value -> value > 0,
                     "has expired, because the journal has deleted changes that it had not finished",
                     "process its directory again, then delete the consumer and create it anew"),
+            new Rule(CONSUMERS, "nokv_consumer_directory_gone", value -> value > 0, "follows a directory that is gone",
+                    "restore the directory, or create the consumer again with follow_path"),
+            new Rule(CONSUMERS, "nokv_consumer_failing", value -> value > 0, "has failed to process its oldest change",
+                    "run SELECT name, attempts, last_error FROM consumers"),
+            new Rule(CONSUMERS, "nokv_consumer_set_aside", value -> value > 0, "has set changes aside",
+                    "run SELECT consumer, path, last_error FROM set_aside_changes, then requeue or delete them"),
             new Rule(CONSUMERS, "nokv_consumer_lag_seconds", value -> value > MAX_LAG_SECONDS,
                     "is more than 15 minutes behind", "check that its workers run; the table consumers has its state"));
 

@@ -25,6 +25,11 @@ function sourceState({ follower, problems, maintains_atime: atime }) {
     atime?.startsWith('f') ? quiet('The file system does not maintain access times.') : null);
 }
 
+function consumerState({ state, set_aside: setAside, last_error: error }) {
+  return el('div', {}, badge(state === 'ACTIVE' ? 'created' : 'removed', state.toLowerCase().replace('_', ' ')),
+    Number(setAside) > 0 ? quiet(`${count(Number(setAside), 'change', 'changes')} set aside`) : null, error === null ? null : quiet(name(error)));
+}
+
 function sourceEvents({ events, last_event_at: last, rejected_events: rejected }) {
   return el('div', {}, name(events), last === null ? null : quiet(`Last: ${date(millis(last))}`),
     Number(rejected) > 0 ? quiet(`${count(Number(rejected))} rejected`) : null);
@@ -46,15 +51,16 @@ export async function pipelines(page, query, signal) {
   const [sources, consumers, [journal]] = await read(mount, signal,
     'SELECT path, address, events, follower, lag_ms, compared_at, problems, last_event_at, rejected_events, repaired_entries, maintains_atime'
     + ' FROM sources ORDER BY path',
-    'SELECT name, PATH_OF(mount, directory) AS path, audit, lag_ms, state FROM consumers ORDER BY name',
+    'SELECT name, PATH_OF(mount, directory) AS path, follow_path, audit, lag_ms, state, set_aside, last_error FROM consumers ORDER BY name',
     'SELECT retention_ms, max_bytes, used_bytes, stored_changes FROM journals');
   const directory = (path) => (path === null ? '(deleted directory)' : el('a', { href: to('files', { mount, path }) }, name(path)));
+  const followed = ({ path, follow_path: below }) => (path === null || below === null ? path : below.startsWith('/') ? below : `${path}/${below}`);
   page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Pipelines'), mountChoice('pipelines', mounts)),
     listCard('Sources', 'No directory follows a bucket or a file tree.',
       [['Directory', 'long'], ['Source', 'long'], ['Events'], ['State', 'long'], ['Last comparison'], ['Lag', 'number']], sources.map((one) => [
         directory(one.path), name(one.address), sourceEvents(one), sourceState(one), comparison(one), lag(one.lag_ms)]),
       incomplete(sources)),
-    listCard('Consumers', 'There are no consumers.', [['Name'], ['Directory', 'long'], ['Receives'], ['State'], ['Lag', 'number']], consumers.map((one) => [
-      name(one.name), directory(one.path), one.audit.startsWith('t') ? 'Files and audit' : 'Files',
-      badge(one.state === 'ACTIVE' ? 'created' : 'removed', one.state.toLowerCase()), lag(one.lag_ms)]), journalSummary(journal), incomplete(consumers)));
+    listCard('Consumers', 'There are no consumers.', [['Name'], ['Directory', 'long'], ['Receives'], ['State', 'long'], ['Lag', 'number']], consumers.map((one) => [
+      name(one.name), directory(followed(one)), one.audit.startsWith('t') ? 'Files and audit' : 'Files',
+      consumerState(one), lag(one.lag_ms)]), journalSummary(journal), incomplete(consumers)));
 }

@@ -39,7 +39,10 @@ final class ClaimFailures {
      * @param isHeld tests whether the reporter's claim on an unfinished change still stands
      */
     void record(ChangeFailure failure, boolean isBatch, long reporterId, Predicate<Slot> isHeld) {
-        at.requireCurrent();
+        if (at.journal().hasOvertaken(at.consumer())) {
+            // The changes may be gone, and the next claim reports that the consumer has expired.
+            return;
+        }
         List<Slot> slots = at.slots(failure.ids().stream().distinct().sorted().toList()).stream()
                 .filter(slot -> !slot.isFinished() && isHeld.test(slot)).toList();
         String error = truncated(failure.error());

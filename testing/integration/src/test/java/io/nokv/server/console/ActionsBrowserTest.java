@@ -299,6 +299,9 @@ class ActionsBrowserTest {
         browser.await("[aria-label=Consumers] tr", "labels/followed/" + TEXT);
         browser.await("[aria-label=Consumers] .badge", "active");
         browser.await("[aria-label=Consumers]", "up to 24 h");
+        root.write("INSERT INTO consumers (name, follow_path) VALUES ('lost', '/no/such')");
+        open("root", "pipelines");
+        browser.await("[aria-label=Consumers] tr", "lost/no/suchFilesdirectory gone");
         browser.assertFitsAPhone();
         root.write("CREATE USER bob PASSWORD 'p'; GRANT SELECT ON DIRECTORY " + literal(path) + " TO bob");
         for (String page : List.of("pipelines", "quotas")) {

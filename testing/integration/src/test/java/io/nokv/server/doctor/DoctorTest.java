@@ -114,11 +114,18 @@ class DoctorTest {
                 nokv_source_lag_seconds{mount="a",directory="8"} 901
                 nokv_consumer_expired{mount="a",consumer="labels"} 1
                 nokv_consumer_lag_seconds{mount="a",consumer="quick"} 0.25
+                nokv_consumer_directory_gone{mount="a",consumer="lost"} 1
+                nokv_consumer_failing{mount="a",consumer="stuck"} 1
+                nokv_consumer_set_aside{mount="a",consumer="picky"} 2
+                nokv_consumer_set_aside{mount="a",consumer="quick"} 0
                 """, "0.1.0");
-        assertEquals(3, found.size(), found.toString());
+        assertEquals(6, found.size(), found.toString());
         found(Severity.WARNING, "directory 7 of mount a has no active follower", found.get(0));
         found(Severity.WARNING, "directory 8 of mount a is more than 15 minutes behind", found.get(1));
         found(Severity.WARNING, "consumer labels of mount a has expired", found.get(2));
+        found(Severity.WARNING, "consumer lost of mount a follows a directory that is gone", found.get(3));
+        found(Severity.WARNING, "consumer stuck of mount a has failed", found.get(4));
+        found(Severity.WARNING, "consumer picky of mount a has set changes aside", found.get(5));
     }
 
     private Map<String, String> examine(String config, int code) throws Exception {

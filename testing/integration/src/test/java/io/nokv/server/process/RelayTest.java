@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
@@ -308,6 +309,24 @@ class RelayTest {
             }
         }
         assertEquals(created, paths(received));
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    @Timeout(600)
+    void aRecordThatIsTooLargeForKafkaIsSetAside() throws Exception {
+        create(3);
+        client.apply(new Mutation.SetXattr(MOUNT, Namespace.ROOT_INODE, XattrName.of("user.large"),
+                "x".repeat(50_000).getBytes(StandardCharsets.UTF_8), Mutation.XattrMode.ANY), null);
+        create(3);
+        String small = Files.writeString(directory.resolve("producer"), "max.request.size=20000").toString();
+        try (KafkaBroker broker = new KafkaBroker(directory, HeldPorts.reserve(), HeldPorts.reserve())) {
+            String log = CapturedRun.of(command("--kafka", broker.address(), "--topic", "changes", "--kafka-config",
+                    small, "--skip-after", "1", "--once")).expect(0).err();
+            assertTrue(log.contains("is set aside: Kafka has not accepted the changes: RecordTooLarge"), log);
+        }
+        JournalConsumer passed = client.journals().consumers(MOUNT).getFirst();
+        assertEquals(List.of(0L, 1L), List.of(passed.position(), passed.setAside()));
     }
 
     /** Reads the topic from its beginning until it has so many different changes. */
