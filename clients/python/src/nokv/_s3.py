@@ -12,6 +12,7 @@ import configparser
 import functools
 import hashlib
 import importlib
+import inspect
 import io
 import logging
 import os
@@ -87,7 +88,7 @@ def with_policy(kind: Any) -> Any:
 
     The subclass also takes the option `retry_for`, in seconds. It keeps each response in memory, so read objects by range.
     """
-    if not asyncio.iscoroutinefunction(getattr(kind, "_call_s3", None)):
+    if not inspect.iscoroutinefunction(getattr(kind, "_call_s3", None)):
         return kind
 
     class NokvS3FileSystem(kind):

@@ -4,6 +4,7 @@ import static io.nokv.server.objectstore.S3Proxy.Fault.CUT_REQUEST;
 import static io.nokv.server.objectstore.S3Proxy.Fault.CUT_RESPONSE;
 import static io.nokv.server.objectstore.S3Proxy.Fault.EXPIRE_KEY;
 import static io.nokv.server.objectstore.S3Proxy.Fault.THROTTLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,6 +27,7 @@ import io.nokv.gateway.s3.S3Server;
 import io.nokv.gateway.s3.S3ServerOptions;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.ConfigFile;
 import io.nokv.server.objectstore.S3Proxy.Fault;
 import io.nokv.server.s3.S3Connection;
 import io.nokv.server.s3.S3Upload;
@@ -151,8 +153,13 @@ class ObjectStorePolicyTest {
     }
 
     private MountContents contents() throws IOException {
+        return contents(S3Settings.DEFAULT_RETRY_MILLIS);
+    }
+
+    private MountContents contents(long retryMillis) throws IOException {
         MountContents contents = MountContents.open(namespace, MOUNT,
-                ContentOptions.DEFAULT.withS3(new S3Settings(null, null, proxy.credentials(), null, false)));
+                ContentOptions.DEFAULT.withS3(
+                        new S3Settings(null, null, proxy.credentials(), null, false).withRetryMillis(retryMillis)));
         opened.register(contents);
         return contents;
     }
@@ -199,6 +206,14 @@ class ObjectStorePolicyTest {
         proxy.inject("GET .*/blobs/../", EVERY_FAULT);
         assertArrayEquals(BYTES, send("GET", object, 200));
         proxy.assertAllInjected();
+    }
+
+    @Test
+    void theGatewayAsksItsClientToSlowDownWhenItsRetriesEnd() throws Exception {
+        URI object = gateway(contents(0));
+        proxy.inject("PUT .*/blobs/../", Collections.nCopies(10, CUT_REQUEST));
+        assertContains(new String(send("PUT", object, 503), UTF_8), "SlowDown");
+        send("GET", object, 404);
     }
 
     @Test
@@ -300,6 +315,22 @@ class ObjectStorePolicyTest {
         for (String command : List.of("import BUCKET/in", "backup BUCKET/backups", "blobs claim", "blobs check")) {
             run(command + " --addr SERVER --requester-pays", "--ca-bundle", authority).expect(0);
         }
+    }
+
+    @Test
+    void aScheduledBackupTrustsAPrivateAuthorityAndPaysForRequests() throws Exception {
+        useTlsAndRequesterPays();
+        Path file = Files.writeString(directory.resolve("nokv.json"), """
+                {"backup": {"destination": "s3://%s/scheduled", "endpoint": "%s", "credentialsFile": "%s",
+                            "caBundle": "%s", "requesterPays": true}}
+                """.formatted(bucket, proxy.endpoint(), proxy.credentials(), Certificates.file("ca.crt")));
+        try (LocalServer scheduled = LocalServer.start(directory.resolve("scheduled"),
+                ConfigFile.find(file, directory).withPorts(null, 0, 0, 0).withPostgresPort(0))) {
+            Await.until("the scheduled backup",
+                    () -> scheduled.database().namespace().contents().holds().stream()
+                            .anyMatch(hold -> hold.isFinished()));
+        }
+        assertFalse(keys("scheduled/").isEmpty());
     }
 
     @Test
