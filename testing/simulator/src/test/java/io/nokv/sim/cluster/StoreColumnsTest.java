@@ -122,6 +122,30 @@ final class StoreColumnsTest {
     }
 
     @Test
+    void theNodeThatRanALoadFillsItsCache() {
+        SimulatedCluster cluster = cluster(3);
+        world.run(() -> {
+            List<Long> directories = new SpreadMount(cluster, DIRECTORIES).directories();
+            cluster.on(1, process -> directories.stream().map(directory -> process.namespace()
+                    .transact(IntStream.range(0, 200).mapToObj(i -> SpreadMount.newFile(directory, "f" + i)).toList(),
+                            null))
+                    .toList());
+            cluster.pause(5 * SECOND);
+            Set<String> filled = files(cluster);
+            assertTrue(filled.size() >= DIRECTORIES, filled::toString);
+            cluster.on(2, process -> process.namespace().apply(SpreadMount.newFile(directories.get(4), "new"), null));
+            cluster.on(1, process -> {
+                try (NamespaceView view = process.namespace().view(0)) {
+                    ColumnReads.compareScan(view, EntryRange.ALL, EnumSet.of(Field.PARENT, Field.INODE, Field.SIZE));
+                }
+                return true;
+            });
+            filled.removeAll(files(cluster));
+            assertTrue(filled.size() <= 2, () -> "rebuilt " + filled);
+        });
+    }
+
+    @Test
     void fragmentsUseTheCacheAndNoticeWritesInOtherRegions() {
         SimulatedCluster cluster = cluster(5);
         world.run(() -> {
