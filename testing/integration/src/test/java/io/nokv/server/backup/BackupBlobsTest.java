@@ -12,13 +12,18 @@ import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -216,6 +221,78 @@ final class BackupBlobsTest {
     /** A failure that no cleanup catches. */
     static final class ThreadKilled extends Error {
         private static final long serialVersionUID = 1;
+    }
+
+    /** Creates /d with the file f, whose blob is returned, and its draft /work. */
+    private static BlobId createDraft(Namespace namespace) {
+        long top = namespace.apply(new Mutation.Create(MOUNT, ROOT, FileName.of("d"), NewInode.directory(0755)), null)
+                .entry().inode();
+        BlobId blob = rewrite(namespace, namespace
+                .apply(new Mutation.Create(MOUNT, top, FileName.of("f"), NewInode.file(0644)), null).entry().inode());
+        namespace.drafts().create(MOUNT, top, 0, ROOT, FileName.of("work"), _ -> {});
+        return blob;
+    }
+
+    private static long inode(Namespace namespace, String path) {
+        return namespace.stat(MOUNT, EntryPath.of(path), 0).entry().inode();
+    }
+
+    @Test
+    void aDraftKeepsItsBaseAndOnlyItsOwnBlobsThroughARestore() {
+        try (Database database = open("data")) {
+            Namespace namespace = database.namespace();
+            long outside = create(namespace, "outside");
+            BlobId other = rewrite(namespace, outside);
+            BlobId ofBase = createDraft(namespace);
+            DraftInfo draft = namespace.drafts().list(MOUNT).getFirst();
+            long file = inode(namespace, "/work/f");
+            rewrite(namespace, outside);
+            rewrite(namespace, inode(namespace, "/d/f"));
+            BlobId changed = rewrite(namespace, file);
+            assertEquals(Set.of(other), released(database));
+            backUp(database, 0, _ -> {});
+            try (Database restored = restore()) {
+                Namespace copy = restored.namespace();
+                copy.contents().confirmOwnership(MOUNT);
+                copy.contents().holds().forEach(hold -> copy.contents().dropHold(hold.id()));
+                assertEquals(Set.of(), released(restored));
+                assertEquals(List.of(draft), copy.drafts().list(MOUNT));
+                assertEquals(ofBase, blobOf(copy, file, draft.baseVersion()));
+                MergeResult result = copy.drafts().merge(MOUNT, draft.inode(),
+                        MergeOptions.DEFAULT.withWinner(MergeOptions.Winner.DRAFT), _ -> {});
+                assertEquals(1, result.conflicts().size());
+                assertEquals(changed, blobOf(copy, inode(copy, "/d/f"), 0));
+                assertEquals(Set.of(ofBase), released(restored));
+            }
+        }
+    }
+
+    @Test
+    void aDraftWhoseBaseIsOlderThanTheBackupIsReportedAndCannotBeMerged() {
+        long draft;
+        long version;
+        try (Database database = open("data")) {
+            Namespace namespace = database.namespace();
+            createDraft(namespace);
+            draft = inode(namespace, "/work");
+            rewrite(namespace, inode(namespace, "/work/f"));
+            released(database);
+            try (NamespaceTxn holdsSafePoint = database.namespace().begin()) {
+                version = holdsSafePoint.version();
+                namespace.drafts().drop(MOUNT, draft, true);
+                ((KvTxnRunner) database.store()).kv().collectGarbage();
+                backUp(database, 0, _ -> {});
+            }
+        }
+        String warnings = CapturedRun.of("restore", directory.resolve("backups").toString(), "--as-of",
+                Long.toString(version), "--data", directory.resolve("restored").toString()).expect(0).err();
+        assertTrue(warnings.contains("keeps its files but cannot be merged"), warnings);
+        try (Database restored = open("restored")) {
+            Drafts drafts = restored.namespace().drafts();
+            assertEquals(Reason.VERSION_TOO_OLD, assertThrows(NamespaceException.class,
+                    () -> drafts.merge(MOUNT, draft, MergeOptions.DEFAULT, _ -> {})).reason());
+            drafts.drop(MOUNT, draft, true);
+        }
     }
 
     @Test
