@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -93,9 +94,19 @@ public final class RandomTree {
         long size = type == FileType.FILE ? random.nextLong(1L << random.nextInt(1, 50)) : 0;
         Entry made = namespace.apply(new Mutation.Create(mount, parent, name, new NewInode(type, random.nextInt(010000),
                 random.nextInt(), random.nextInt(), target == null ? size : target.length,
-                device ? random.nextInt(1 << 20) : 0, new NewInode.Times(time(), time(), time()), target)), null)
+                device ? random.nextInt(1 << 20) : 0, new NewInode.Times(time(), time(), time()), target)
+                .withFacts(facts())), null)
                 .entry();
         (type == FileType.DIRECTORY ? directories : files).add(made.inode());
+    }
+
+    private SourceFacts facts() {
+        List<String> names = List.of("", "root", "1000", "domain users", "zoë \\x41 \"q\"");
+        return random.nextBoolean()
+                ? SourceFacts.NONE
+                : new SourceFacts(random.nextBoolean() ? random.nextLong(1L << 40) : random.nextInt(2) - 1,
+                        names.get(random.nextInt(names.size())), names.get(random.nextInt(names.size())),
+                        random.nextLong(), random.nextBoolean() ? time() : 0);
     }
 
     private void decorate() {

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -286,7 +287,13 @@ class SourceFactsTest {
     @Test
     void aRefreshCostsASnapshotOneRowPerFile() {
         long directory = fs.mkdir(ROOT, "d");
-        long file = file(directory, "img_000001.jpg");
+        long day = TimeUnit.DAYS.toNanos(1);
+        long now = TimeUnit.MILLISECONDS.toNanos(fs.clock.wallMillis());
+        long file = fs.apply(new Mutation.Create(MOUNT, directory, FileName.of("img_000001.jpg"),
+                new NewInode(FileType.FILE, 0644, 1_000, 1_000, 2_000_000, 0,
+                        new NewInode.Times(now - 400 * day, now - 500 * day, now - 450 * day), null)
+                        .withFacts(new SourceFacts(2_002_944, "alice", "staff", 20_000_000, now - 450 * day))))
+                .entry().inode();
         byte[] key = Keys.dentry(1, directory, FileName.of("img_000001.jpg"));
         int before = key.length + fs.runner.latest().get(key).length;
         try (Txn unused = fs.runner.begin()) {
@@ -299,6 +306,6 @@ class SourceFactsTest {
             }
             assertEquals(1, changed);
         }
-        assertTrue(before <= 80, "bytes of the old row: " + before);
+        assertEquals(100, before, "bytes of the old row, which docs/reference/source-facts.md quotes");
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.load.directory;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.directory.ImportOptions.FileId;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,6 +52,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private static final int ENOSPC = 28;
     private static final long CHECK_MILLIS = 1_000;
     private static final String UNWATCHED = "unwatched";
+    private static final String UNREFRESHED = "unrefreshed";
     private static final String KEPT = "kept ";
 
     /** The ways to learn of changes from the kernel. */
@@ -112,6 +115,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private boolean lacksEntries;
     /** The time at which the comparison had listed everything, or {@link Hints#NEVER}. */
     private long listed;
+    private final EventBarrier afterListing = new EventBarrier();
     private long polled;
     private volatile boolean isSparse = true;
     /** Whether a read has failed since the start of the last comparison. */
@@ -301,7 +305,9 @@ public final class LocalMirror implements Mirror, TreeSource {
             since = Math.min(since, cause);
             if (stored.containsKey(path)) {
                 // If the rename of a directory was lost, later events still have its old path.
-                boolean mayHaveMoved = labels != null && followsLoss && stored.get(path).attributes().isDirectory();
+                boolean mayHaveMoved = labels != null && followsLoss
+                        && absences.getOrDefault(path, UNEXPLAINED).seen <= listed
+                        && stored.get(path).attributes().isDirectory();
                 (cause == Hints.NEVER || mayHaveMoved ? unexplained : gone).put(path, stored.get(path));
             }
         }
@@ -409,9 +415,13 @@ public final class LocalMirror implements Mirror, TreeSource {
         this.followsLoss = followsLoss;
         lacksEntries = false;
         listed = Hints.NEVER;
-        labels = new MovedLabels(edits, context.namespace().readVersion(), scratch);
+        // The hints that are still being applied may have stored the new path of a file whose old path the comparison reaches first.
+        long earlierMillis = TimeUnit.NANOSECONDS.toMillis(Hints.now() - Math.min(polled, pendingSince()));
+        labels = new MovedLabels(edits,
+                context.namespace().readVersion() - (earlierMillis << Identifiers.VERSION_LOGICAL_BITS), scratch);
         hasFailed = false;
         counters.refreshesUnsupported = false;
+        counters.unrefreshed.reset();
         lackedWatches = lacksWatches;
         lacksWatches = false;
         repaired = 0;
@@ -424,14 +434,19 @@ public final class LocalMirror implements Mirror, TreeSource {
     public boolean work() {
         boolean isBusy = confirmAbsences();
         isBusy |= sweep(arrivals, true);
-        recent.settle(Math.min(polled - 2 * WatchTree.PAIRING_NANOS, arrivals.since()), absentSince(), arrived.keySet(),
+        recent.settle(polled, arrivals.since(), absentSince(), arrived.keySet(),
                 labels, this::removeAbsent);
         MovedLabels moved = labels;
         if (moved != null && sweep(comparison, false)) {
             return true;
         }
-        listed = Math.min(listed, Hints.now());
-        if (moved != null && absences.values().stream().allMatch(absence -> absence.seen > listed)) {
+        if (listed == Hints.NEVER) {
+            afterListing.raise();
+            listed = afterListing.time();
+        }
+        // A labelled file may have moved behind the comparison, into a directory that only its event leads to.
+        if (moved != null && absences.values().stream().allMatch(absence -> absence.seen > listed)
+                && (!moved.hasDepartures() || afterListing.isPassed(polled, arrivals.since()))) {
             // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
             moved.moveLabels(List.of(""), Map.of(), recent::protect);
             if (!lacksEntries) {
@@ -449,6 +464,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     /** Clears the conditions that a comparison has not met again. */
     private void clearConditions() {
+        problems.setCondition(UNREFRESHED, "", counters.refreshWarning(), false);
         lackedWatches = false;
         if (!lacksWatches) {
             problems.setCondition(UNWATCHED, "", "", false);

@@ -32,9 +32,10 @@ final class RecentMoves implements AutoCloseable {
 
     private static final class Generation {
         private final MovedLabels labels;
-        /** The time of the oldest hint that led to a departure, and that of the latest discovery. */
+        /** It is raised at the discovery of each departure. */
+        private final EventBarrier barrier = new EventBarrier();
+        /** The time of the oldest hint that led to a departure. */
         private long since = Hints.NEVER;
-        private long seen;
 
         Generation(MovedLabels labels) {
             this.labels = labels;
@@ -80,8 +81,8 @@ final class RecentMoves implements AutoCloseable {
             generation = collecting == null ? new Generation(new MovedLabels(edits, 0, scratch)) : collecting;
             collecting = generation;
         }
-        generation.seen = Hints.now();
-        generation.since = Math.min(generation.since, Math.min(cause, generation.seen));
+        generation.barrier.raise();
+        generation.since = Math.min(generation.since, Math.min(cause, generation.barrier.time()));
         return generation.labels;
     }
 
@@ -130,15 +131,17 @@ final class RecentMoves implements AutoCloseable {
     /**
      * Moves the labels of the oldest generation if it is due, and then removes its absent entries.
      *
-     * @param applied the time up to which all hints are applied, and the new directories are listed
+     * @param polled see {@link EventBarrier#isPassed}
+     * @param unlistedSince see {@link EventBarrier#isPassed}
      * @param absentSince the time of the oldest hint whose absent path is not confirmed yet
      * @param roots the new directories
      * @param comparison the departures of a running comparison
      */
-    void settle(long applied, long absentSince, Collection<String> roots, @Nullable MovedLabels comparison,
+    void settle(long polled, long unlistedSince, long absentSince, Collection<String> roots,
+            @Nullable MovedLabels comparison,
             Consumer<List<String>> remove) {
         Generation due = closing;
-        if (due != null && due.seen < applied && closedAt < absentSince) {
+        if (due != null && due.barrier.isPassed(polled, unlistedSince) && closedAt < absentSince) {
             Map<String, Long> paths = new HashMap<>();
             hinted.forEach((path, of) -> paths.put(path, of.sourceInode));
             due.labels.moveLabels(roots, paths, (inode, labels) -> {
@@ -157,7 +160,7 @@ final class RecentMoves implements AutoCloseable {
         }
         if (closing == null && collecting != null) {
             closing = collecting;
-            closedAt = closing.seen;
+            closedAt = closing.barrier.time();
             collecting = null;
         }
     }

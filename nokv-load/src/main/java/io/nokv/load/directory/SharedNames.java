@@ -59,7 +59,12 @@ final class SharedNames {
             unseen.put(file, status.linkCount());
         }
         unseen.computeIfPresent(file, (_, names) -> names - 1);
-        if (other == null || other.equals(path) || (first == null && !isNameOf.test(other, file))) {
+        boolean hasLostName = first == null && other != null && !other.equals(path) && !isNameOf.test(other, file);
+        if (hasLostName && !isLinked(edits.find(List.of(path)).get(path))) {
+            // The remembered name was moved without a rename event, so no other name is known.
+            unseen.put(file, status.linkCount() - 1);
+        }
+        if (other == null || other.equals(path) || hasLostName) {
             known.put(file, path);
             inBatch.put(file, path);
             return null;
@@ -68,7 +73,8 @@ final class SharedNames {
         Entry own = stored.get(path);
         Entry ofOther = stored.get(other);
         boolean isJoined = own != null
-                && ((ofOther != null && own.inode() == ofOther.inode()) || keepOlder(own, other, stored));
+                && ((ofOther != null && own.inode() == ofOther.inode())
+                        || (mayBeFile(own, status) && keepOlder(own, other, stored)));
         if (first == null && (isJoined || ofOther == null || ofOther.attributes().isDirectory())) {
             inBatch.put(file, path);
             return null;
@@ -77,6 +83,14 @@ final class SharedNames {
             again.accept(path);
         }
         return other;
+    }
+
+    private static boolean mayBeFile(Entry stored, FileStatus file) {
+        return stored.attributes().facts().inode() == 0 || stored.attributes().facts().inode() == file.inode();
+    }
+
+    private static boolean isLinked(@Nullable Entry stored) {
+        return stored != null && stored.attributes().linkCount() > 1;
     }
 
     /** Links the other name to a stored file that is older, and so may have labels. Returns whether it has done so. */

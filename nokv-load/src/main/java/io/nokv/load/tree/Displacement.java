@@ -6,6 +6,6 @@ public enum Displacement {
     IN_PLACE,
     /** A new inode takes the path, and gets a copy of the labels. */
     COPIED,
-    /** The entry is deleted, with everything below it. */
+    /** The entry is deleted, with everything below it. Its successor loses no label if the file has moved. */
     DELETED
 }

@@ -176,13 +176,16 @@ final class FileWrites implements Runnable {
                 && (size != stored.size() || (content != null && entry.differsFrom(content)));
         boolean differs = writesContent || EntryPlanner.differs(entry, stored);
         boolean isOtherFile = entry.isOtherFileThan(stored);
-        // The other names of the stored inode still stand for its former file.
-        if (needsNewInode(entry, stored, differs) || (isOtherFile && stored.linkCount() > 1 && !stored.isDirectory())
+        // If deleted names are pruned, each remaining name of the same file must show the change.
+        boolean separates = differs && !(context.options().delete() && entry.isSameFileAs(stored));
+        // If another file has the path, the other names of the stored inode still stand for its former file.
+        if (needsNewInode(entry, stored, separates) || (isOtherFile && stored.linkCount() > 1 && !stored.isDirectory())
                 || !claim(entry, stored)) {
             boolean copiesLabels = context.source().keepsLabels() && entry.type == stored.type();
             if (isOtherFile) {
+                // Another name of a hard-linked file does not show that this name has moved, so the copy stays in any case.
                 context.displace(entry.path, match.stored, xattrs,
-                        copiesLabels ? Displacement.COPIED : Displacement.DELETED);
+                        copiesLabels && stored.linkCount() == 1 ? Displacement.COPIED : Displacement.DELETED);
             }
             if (copiesLabels) {
                 addLabels(entry, stored.inode());

@@ -201,6 +201,15 @@ class FollowedFactsTest {
     }
 
     @Test
+    void aFileSystemThatRenumbersItsFilesChangesNoEntry() {
+        index(Way.IMPORT, "mkdir d; touch d/f");
+        long inode = tree.stat("d/f").facts().inode();
+        replaceFacts(facts -> new SourceFacts(facts.allocatedBytes(), "", "", facts.inode() + 1, 0));
+        assertEquals(0, tree.runImport().updated());
+        assertEquals(inode, tree.stat("d/f").facts().inode());
+    }
+
+    @Test
     void withoutBirthTimesAMoveNeedsTheSameInodeAndAttributes() {
         index(Way.IMPORT, "echo 1 > same; echo 22 > changed; echo 333 > copied");
         tree.labelAll("same", "changed", "copied");

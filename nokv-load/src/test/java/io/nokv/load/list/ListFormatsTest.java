@@ -143,6 +143,24 @@ class ListFormatsTest {
     }
 
     @Test
+    void listingsGiveAllocatedBytesAndTheNamesOfOwners() {
+        assertEquals(List.of("1536:ada:staff", "0::"),
+                ParsedList.of("2 3 ada staff a\n0 0 1234 99 b\n", "printf", "%k %b %u %g %P\\n").facts());
+        assertEquals(List.of("2048::"), ParsedList.of("2 a\n", "printf", "%k %P\\n").facts());
+        assertEquals(List.of("-1:ada:domain users"),
+                ParsedList.of("-rw-r--r-- 1 ada domain users 5 2026-01-02 03:04 a\n").facts());
+        assertEquals(List.of("-1:ada:staff"), ParsedList.of("-rw-r--r-- ada/staff 5 2026-01-02 03:04 a\n").facts());
+        assertEquals(List.of("-1:ada:staff"),
+                ParsedList.of("path,mode,UserName,GroupName\na,0644,ada,staff\n").facts());
+        // In a table of labels, these names have other meanings.
+        assertEquals(List.of("-1::"), ParsedList.of("path,owner,group,blocks\na,ada,cats,3\n").facts());
+        ParsedList named = ParsedList.of("path,allocated_bytes,owner_name\na,4096,ada\nb,n/a,\n");
+        assertEquals(List.of("4096:ada:", "-1::"), named.facts());
+        assertEquals("/a user.allocated_bytes=4096 user.owner_name=ada", named.valid().getFirst());
+        ParsedList.of("path,used\na,-5\n", "map", "allocated_bytes=used").assertError("", "an integer from 0");
+    }
+
+    @Test
     void anHdfsListingIsRecognizedByItsHeader() {
         String header = "Path,Replication,ModificationTime,AccessTime,PreferredBlockSize,BlocksCount,FileSize,NSQUOTA,DSQUOTA,"
                 + "Permission,UserName,GroupName\n";

@@ -23,8 +23,10 @@ import java.util.Map;
  * The outcome of reading a list, as text.
  *
  * @param contents the location and the checksum of each entry that has a content
+ * @param facts the allocated bytes, the owner and the group of each entry
  */
-record ParsedList(List<String> entries, List<String> contents, List<String> errors, List<String> notices) {
+record ParsedList(List<String> entries, List<String> contents, List<String> facts, List<String> errors,
+        List<String> notices) {
     static ParsedList of(String text, String... options) {
         return of(text.getBytes(UTF_8), options);
     }
@@ -54,9 +56,13 @@ record ParsedList(List<String> entries, List<String> contents, List<String> erro
             return new ParsedList(entries.stream().map(ParsedList::show).toList(),
                     entries.stream().filter(entry -> entry.content != null)
                             .map(entry -> (entry.content.location() + " " + entry.content.checksum()).strip()).toList(),
+                    entries.stream()
+                            .map(entry -> entry.get(EntryField.ALLOCATED_BYTES, -1) + ":" + entry.ownerName + ":"
+                                    + entry.groupName)
+                            .toList(),
                     errors, list.notices());
         } catch (InputException e) {
-            return new ParsedList(List.of(), List.of(), List.of(e.getMessage()), List.of());
+            return new ParsedList(List.of(), List.of(), List.of(), List.of(e.getMessage()), List.of());
         }
     }
 
