@@ -82,7 +82,7 @@ public final class MountContents implements AutoCloseable {
     public ContentReader read(Stat file) throws IOException {
         ContentPage page = file.content();
         long inode = file.entry().inode();
-        return page == null ? read(inode, file.version()) : open(inode, 0, Long.MAX_VALUE, page);
+        return page == null ? read(inode, file.version()) : open(inode, 0, Long.MAX_VALUE, page, file.entry().attributes());
     }
 
     /** Opens the bytes between two offsets of a file, and fetches the first of them. The stream ends early if the file does. */
@@ -106,7 +106,11 @@ public final class MountContents implements AutoCloseable {
     }
 
     ContentReader open(long inode, long from, long to, ContentPage first) throws IOException {
-        return new ContentReader(Sources.of(this, inode, from, to, first), shared.background.transfers(), first, from,
+        return open(inode, from, to, first, null);
+    }
+
+    private ContentReader open(long inode, long from, long to, ContentPage first, @Nullable Attributes attributes) throws IOException {
+        return new ContentReader(Sources.of(this, inode, from, to, first, attributes), shared.background.transfers(), first, from,
                 to);
     }
 

@@ -2,12 +2,14 @@ package io.nokv.content;
 
 import io.nokv.content.MissingBytesException.Kind;
 import io.nokv.content.store.DirectoryStore;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import org.jspecify.annotations.Nullable;
 
 /** The choice of a {@link ByteSource} for each kind of content. Every read of a location passes the check of the mount's prefixes here. */
 final class Sources {
@@ -16,8 +18,13 @@ final class Sources {
 
     private Sources() {}
 
-    /** @param first the content with its extents from {@code from} */
-    static ByteSource of(MountContents contents, long inode, long from, long to, ContentPage first) throws IOException {
+    /**
+     * Returns the source of a file's bytes.
+     *
+     * @param first the content with its extents from {@code from}
+     * @param attributes those at the version of {@code first}, or null to read them if they are needed
+     */
+    static ByteSource of(MountContents contents, long inode, long from, long to, ContentPage first, @Nullable Attributes attributes) throws IOException {
         Content content = first.content();
         if (content.size() == 0 || content.kind() == Content.Kind.INLINE) {
             return new PrefixSource(content.data().length, LOCAL_PIECE_BYTES,
@@ -25,7 +32,7 @@ final class Sources {
         } else if (content.kind() == Content.Kind.EXTENTS) {
             return new ExtentSource(contents.stores(), inode, new ExtentPages(contents, inode, from, to, first));
         } else if (content.kind() == Content.Kind.LOCATION) {
-            return location(contents, inode, content, first.version());
+            return location(contents, inode, content, first.version(), attributes);
         }
         Namespace namespace = contents.namespace();
         LegacyFiles.Found found = contents.stores().legacy().require(
@@ -38,7 +45,7 @@ final class Sources {
         });
     }
 
-    private static ByteSource location(MountContents contents, long inode, Content content, long version)
+    private static ByteSource location(MountContents contents, long inode, Content content, long version, @Nullable Attributes attributes)
             throws IOException {
         String location = content.location();
         MountStorage storage = contents.stores().storage();
@@ -53,7 +60,7 @@ final class Sources {
         Namespace namespace = contents.namespace();
         if (location.startsWith("file:")) {
             return new PrefixSource(content.size(), LOCAL_PIECE_BYTES, new FileLocation(
-                    namespace.getAttr(contents.mount(), inode, version), content, storage.locationPrefixes()));
+                    attributes != null ? attributes : namespace.getAttr(contents.mount(), inode, version), content, storage.locationPrefixes()));
         } else if (location.startsWith("s3://") || location.startsWith("s3a://")) {
             return new PrefixSource(content.size(), REMOTE_PIECE_BYTES,
                     new S3Location(contents.stores().client(storage),
