@@ -82,7 +82,9 @@ public final class MountContents implements AutoCloseable {
     public ContentReader read(Stat file) throws IOException {
         ContentPage page = file.content();
         long inode = file.entry().inode();
-        return page == null ? read(inode, file.version()) : open(inode, 0, Long.MAX_VALUE, page, file.entry().attributes());
+        return page == null
+                ? read(inode, file.version())
+                : open(inode, 0, Long.MAX_VALUE, page, file.entry().attributes());
     }
 
     /** Opens the bytes between two offsets of a file, and fetches the first of them. The stream ends early if the file does. */
@@ -109,8 +111,10 @@ public final class MountContents implements AutoCloseable {
         return open(inode, from, to, first, null);
     }
 
-    private ContentReader open(long inode, long from, long to, ContentPage first, @Nullable Attributes attributes) throws IOException {
-        return new ContentReader(Sources.of(this, inode, from, to, first, attributes), shared.background.transfers(), first, from,
+    private ContentReader open(long inode, long from, long to, ContentPage first, @Nullable Attributes attributes)
+            throws IOException {
+        return new ContentReader(Sources.of(this, inode, from, to, first, attributes), shared.background.transfers(),
+                first, from,
                 to);
     }
 

@@ -24,7 +24,8 @@ final class Sources {
      * @param first the content with its extents from {@code from}
      * @param attributes those at the version of {@code first}, or null to read them if they are needed
      */
-    static ByteSource of(MountContents contents, long inode, long from, long to, ContentPage first, @Nullable Attributes attributes) throws IOException {
+    static ByteSource of(MountContents contents, long inode, long from, long to, ContentPage first,
+            @Nullable Attributes attributes) throws IOException {
         Content content = first.content();
         if (content.size() == 0 || content.kind() == Content.Kind.INLINE) {
             return new PrefixSource(content.data().length, LOCAL_PIECE_BYTES,
@@ -45,7 +46,8 @@ final class Sources {
         });
     }
 
-    private static ByteSource location(MountContents contents, long inode, Content content, long version, @Nullable Attributes attributes)
+    private static ByteSource location(MountContents contents, long inode, Content content, long version,
+            @Nullable Attributes attributes)
             throws IOException {
         String location = content.location();
         MountStorage storage = contents.stores().storage();
@@ -60,7 +62,8 @@ final class Sources {
         Namespace namespace = contents.namespace();
         if (location.startsWith("file:")) {
             return new PrefixSource(content.size(), LOCAL_PIECE_BYTES, new FileLocation(
-                    attributes != null ? attributes : namespace.getAttr(contents.mount(), inode, version), content, storage.locationPrefixes()));
+                    attributes != null ? attributes : namespace.getAttr(contents.mount(), inode, version), content,
+                    storage.locationPrefixes()));
         } else if (location.startsWith("s3://") || location.startsWith("s3a://")) {
             return new PrefixSource(content.size(), REMOTE_PIECE_BYTES,
                     new S3Location(contents.stores().client(storage),

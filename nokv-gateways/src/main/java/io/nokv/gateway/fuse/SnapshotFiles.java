@@ -7,12 +7,14 @@ import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +42,8 @@ final class SnapshotFiles implements KernelMount.FileSystem {
     private final ServedSnapshot snapshot;
     private final MountContents contents;
     private final SnapshotLease lease;
+    /** Whether all bytes come from S3. */
+    private final boolean isRemote;
     private final SnapshotInodes inodes = new SnapshotInodes(Runtime.getRuntime().maxMemory() / 4);
     private final AtomicLong handles = new AtomicLong();
     private final Map<Long, CachedReader> readers = new ConcurrentHashMap<>();
@@ -47,6 +54,9 @@ final class SnapshotFiles implements KernelMount.FileSystem {
         this.snapshot = snapshot;
         this.contents = contents.using(namespace);
         this.lease = lease;
+        MountStorage storage = namespace.mount(snapshot.mount()).storage();
+        this.isRemote = Stream.concat(Stream.of(storage.blobStore()), storage.locationPrefixes().stream())
+                .noneMatch(url -> url.startsWith("/") || url.startsWith("file:"));
         inodes.add(namespace.stat(snapshot.mount(), snapshot.path().forListing(), snapshot.version()).entry(), null);
     }
 
@@ -116,7 +126,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
             case Protocol.READ -> {
                 CachedReader reader = find(readers, r.nextLong());
                 long offset = r.nextLong();
-                byte[] bytes = reader.read(this::open, attributes(r), offset, r.nextInt());
+                byte[] bytes = readBytes(reader, attributes(r), offset, r.nextInt());
                 r.answer().put(bytes);
             }
             case Protocol.OPENDIR -> r.answer()
@@ -144,6 +154,30 @@ final class SnapshotFiles implements KernelMount.FileSystem {
                     Protocol.REMOVEXATTR ->
                 throw new Errno.Refusal(Errno.EROFS);
             default -> throw new Errno.Refusal(Errno.ENOSYS);
+        }
+    }
+
+    /**
+     * Reads from S3 on a virtual thread, so that no more requests compete for the CPU than there are cores. Many runnable threads would starve the JIT
+     * compiler, and the S3 client would stay interpreted. A read of a local file would block its carrier thread, so it stays on the request's thread.
+     */
+    private byte[] readBytes(CachedReader reader, Attributes file, long offset, int length) throws IOException {
+        if (!isRemote) {
+            return reader.read(this::open, file, offset, length);
+        }
+        FutureTask<byte[]> read = new FutureTask<>(() -> reader.read(this::open, file, offset, length));
+        Thread.startVirtualThread(read);
+        try {
+            return read.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the read of inode " + file.inode() + " was interrupted");
+        } catch (ExecutionException e) {
+            switch (e.getCause()) {
+                case IOException failure -> throw failure;
+                case RuntimeException failure -> throw failure;
+                case null, default -> throw new IOException("cannot read inode " + file.inode(), e);
+            }
         }
     }
 
