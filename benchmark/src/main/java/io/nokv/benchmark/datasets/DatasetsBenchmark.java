@@ -3,11 +3,13 @@ package io.nokv.benchmark.datasets;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 public final class DatasetsBenchmark implements Callable<Integer> {
     /** The comparisons. */
     enum Row {
-        PYTHON, FUSE
+        PYTHON, FUSE, DRAFT, MERGE
     }
 
     @Option(names = "--rows", split = ",", description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
@@ -38,6 +40,15 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     @Option(names = "--concurrency", description = "Files that each system reads at once (default: ${DEFAULT-VALUE}).")
     private int concurrency = 64;
 
+    @Option(names = "--tree-files", description = "Files of the tree that gets a draft (default: ${DEFAULT-VALUE}).")
+    private int treeFiles = 1_000_000;
+
+    @Option(names = "--changes", description = "Changes in each merge (default: ${DEFAULT-VALUE}).")
+    private int changes = 1_000;
+
+    @Option(names = "--merges", description = "Rounds of changes, whose median is reported (default: ${DEFAULT-VALUE}).")
+    private int merges = 3;
+
     @Option(names = "--source-tree", description = "Has the Python package, and the tools of build-tools/install-test-clients (default: that of the launcher).")
     private Path sourceTree = Path.of(System.getProperty("nokv.launcher", "nokv")).toAbsolutePath().resolveSibling("");
 
@@ -49,10 +60,17 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--files, --file-bytes and --concurrency must be positive, and --latency-millis must not be negative");
         }
+        if (changes < 1 || merges < 1 || treeFiles < (rows.contains(Row.MERGE) ? (long) changes * merges : 1)) {
+            throw new IllegalArgumentException(
+                    "--changes and --merges must be positive, and --tree-files must be at least their product");
+        }
         Path directory = Files.createTempDirectory("nokv-datasets");
         try (Scratch _ = new Scratch(directory)) {
             if (rows.contains(Row.PYTHON) || rows.contains(Row.FUSE)) {
                 measureEpochs(directory);
+            }
+            if (rows.contains(Row.DRAFT) || rows.contains(Row.MERGE)) {
+                measureDraft(directory);
             }
         }
         System.out.println("\n| Case | NoKV | Peer | Relative speed |\n|---|---|---|---|");
@@ -68,6 +86,7 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             Epochs epochs = new Epochs(samples, store, Objects.requireNonNull(server.addresses().get("grpc")),
                     concurrency, directory);
             epochs.createSnapshot();
+            store.warmUp(files / 10);
             String epoch = String.format(Locale.ROOT, "An epoch over %,d files of a snapshot", files);
             if (rows.contains(Row.PYTHON)) {
                 Path python = tool("fsspec/bin/python");
@@ -80,6 +99,41 @@ public final class DatasetsBenchmark implements Callable<Integer> {
                 add(epoch + " through FUSE, against `rclone mount`", epochs.nokvFuse(), epochs.rclone(rclone));
             }
         }
+    }
+
+    private void measureDraft(Path directory) throws IOException, InterruptedException {
+        DraftedTree tree = new DraftedTree(treeFiles);
+        Path data = directory.resolve("tree");
+        double load = tree.load(data, directory);
+        try (ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), data);
+                NamespaceClient client = NamespaceClient.connect(Objects.requireNonNull(server.addresses().get("grpc")),
+                        1)) {
+            double draft = tree.createDraft(client);
+            System.out.printf(Locale.ROOT, "nokv load: %.2f s, draft: %.2f s%n", load, draft);
+            if (rows.contains(Row.DRAFT)) {
+                add(String.format(Locale.ROOT, "Making a draft of %,d files, against `nokv load`", treeFiles), draft,
+                        load);
+            }
+            if (rows.contains(Row.MERGE)) {
+                measureMerges(tree, client);
+            }
+        }
+    }
+
+    private void measureMerges(DraftedTree tree, NamespaceClient client) {
+        double[] merging = new double[merges];
+        double[] listing = new double[merges];
+        for (int round = 0; round < merges; round++) {
+            tree.change(client, changes, round);
+            merging[round] = tree.diffAndMerge(client, changes);
+            listing[round] = tree.listOrigin(client);
+            System.out.printf(Locale.ROOT, "diff and merge: %.2f s, listing: %.2f s%n", merging[round], listing[round]);
+        }
+        Arrays.sort(merging);
+        Arrays.sort(listing);
+        add(String.format(Locale.ROOT, "Diff and merge of %,d changes in %,d files, against listing them once", changes,
+                treeFiles),
+                merging[merges / 2], listing[merges / 2]);
     }
 
     private Path tool(String name) throws IOException {

@@ -7,22 +7,31 @@ import com.sun.net.httpserver.HttpServer;
 import io.nokv.content.store.BlobFormat;
 import io.nokv.fsmeta.api.BlobId;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
 import java.net.URLDecoder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -39,6 +48,7 @@ final class SlowStore implements AutoCloseable {
     static final String REGION = "us-east-1";
     static final String KEY = "benchmark";
     private static final int PAGE_KEYS = 1_000;
+    private static final int WARM_UP_READERS = 64;
     private static final int BACKLOG = 1_024;
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d*)");
 
@@ -56,7 +66,7 @@ final class SlowStore implements AutoCloseable {
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger peak = new AtomicInteger();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server;
 
     SlowStore(Samples samples, Duration latency) throws IOException {
@@ -93,6 +103,28 @@ final class SlowStore implements AutoCloseable {
 
     void addBlob(BlobId id, int sample) {
         blobs.put(BLOBS + "/" + id.toString().substring(0, 2) + "/" + id, new Blob(id, sample));
+    }
+
+    /** Serves requests until the JIT compiler has compiled this class, so that the first system does not get a slower store. */
+    void warmUp(int count) throws IOException, InterruptedException {
+        URL url = URI.create(endpoint() + "/" + BUCKET + "/" + Samples.path(0)).toURL();
+        Callable<Long> reader = () -> {
+            long bytes = 0;
+            for (int i = 0; i < count / WARM_UP_READERS; i++) {
+                try (InputStream body = url.openConnection(Proxy.NO_PROXY).getInputStream()) {
+                    bytes += body.transferTo(OutputStream.nullOutputStream());
+                }
+            }
+            return bytes;
+        };
+        try {
+            for (Future<Long> done : threads.invokeAll(Collections.nCopies(WARM_UP_READERS, reader))) {
+                done.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("the store does not respond", e);
+        }
+        takeTraffic();
     }
 
     /** Returns the traffic since the last call. */
