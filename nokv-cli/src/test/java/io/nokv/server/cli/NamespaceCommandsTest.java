@@ -179,6 +179,8 @@ class NamespaceCommandsTest {
         json("rm", "-r", "/found");
         json("snapshot", "create", "/", "--label", "first");
         assertEquals(0, json("snapshot", "diff", "/", "first").size(), "the label means the newest snapshot");
+        json("snapshot", "create", "/", "--label", "1798690000000000000");
+        assertEquals(0, json("snapshot", "diff", "/", "1798690000000000000").size(), "a label precedes a version");
         CapturedRun none = run("snapshot", "diff", "/a", "second").expect(ExitCode.FAILED);
         assertTrue(none.err().contains("SNAPSHOT_NOT_FOUND"), none.err());
     }

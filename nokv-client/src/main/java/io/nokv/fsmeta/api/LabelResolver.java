@@ -89,7 +89,8 @@ public final class LabelResolver {
         return candidates.get(0);
     }
 
-    private @Nullable SnapshotInfo nearest(List<SnapshotInfo> candidates, EntryPath path) {
+    /** Returns the one of {@code candidates}, which have the same label, that a path means, or null if none contains it. */
+    public @Nullable SnapshotInfo nearest(List<SnapshotInfo> candidates, EntryPath path) {
         // At most one fixed snapshot matches, because none can take the label of another above or below its path.
         for (SnapshotInfo snapshot : candidates) {
             SnapshotInfo.Fixed fixed = snapshot.fixed();

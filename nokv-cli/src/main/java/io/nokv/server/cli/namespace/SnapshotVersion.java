@@ -3,6 +3,7 @@ package io.nokv.server.cli.namespace;
 import io.nokv.fsmeta.api.ContentSearch;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -35,7 +36,18 @@ public final class SnapshotVersion {
     /** Resolves a version like the overload above. If the label belongs only to other directories, the error ends with {@code remedy}. */
     public static long find(Namespace namespace, String mount, String path, long present, String text, String remedy) {
         EntryPath byPath = EntryPath.of(NamespacePath.bytes(path));
+        // The server takes a long number for a version. Commands have always preferred a label, such as a time in nanoseconds.
+        List<SnapshotInfo> numbered = LabelResolver.literalVersion(text) == 0
+                ? List.of()
+                : SnapshotInfo.labelled(namespace.snapshots(mount), text);
         for (EntryPath place : present == 0 ? List.of(byPath) : List.of(EntryPath.ofInode(present), byPath)) {
+            if (!numbered.isEmpty()) {
+                SnapshotInfo found = new LabelResolver(namespace, namespace, mount).nearest(numbered, place);
+                if (found != null) {
+                    return found.readVersion();
+                }
+                continue;
+            }
             try {
                 return namespace.resolveVersion(mount, text, place).version();
             } catch (NamespaceException e) {
