@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -46,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -164,15 +166,31 @@ public final class DraftModel {
 
     /** Makes one random change, unless it turns out to be impossible. */
     public void change(Server server, boolean inDraft) {
-        try {
+        unless(RACES, () -> {
             TreeImage tree = TreeImage.read(server.at(server.runner.readVersion()), inDraft ? draft : origin);
             server.namespace.transact(steps(server.namespace, List.copyOf(tree.nodes().values())), null);
             count(inDraft ? "Changes of the draft" : "Changes of the origin");
-        } catch (NamespaceException e) {
-            if (!RACES.contains(e.reason())) {
+        });
+    }
+
+    /** Runs a step that may fail for one of these reasons. */
+    private static void unless(Set<Reason> reasons, Runnable step) {
+        try {
+            step.run();
+        } catch (NamespaceException | NokvException e) {
+            Reason reason = e instanceof NokvException below
+                    ? Reason.of(below.code())
+                    : ((NamespaceException) e).reason();
+            if (!reasons.contains(reason)) {
                 throw e;
             }
         }
+    }
+
+    /** An earlier attempt may still retire the snapshot. */
+    private static void retire(Server server, SnapshotInfo snapshot) {
+        unless(Set.of(Reason.SNAPSHOT_NOT_FOUND), () -> server.namespace.retireSnapshot(snapshot.mount(),
+                snapshot.rootInode(), snapshot.readVersion(), true));
     }
 
     private List<Mutation> steps(Namespace namespace, List<Node> nodes) {
@@ -223,8 +241,7 @@ public final class DraftModel {
     }
 
     private static void releaseHistory(Server server) {
-        server.namespace.snapshots(AUDIT_MOUNT)
-                .forEach(snapshot -> server.namespace.retireSnapshot(AUDIT_MOUNT, ROOT, snapshot.readVersion()));
+        server.namespace.snapshots(AUDIT_MOUNT).forEach(snapshot -> retire(server, snapshot));
     }
 
     /** Reviews the draft: chooses the version to merge, and checks its diff. */
@@ -332,7 +349,7 @@ public final class DraftModel {
         }
         for (SnapshotInfo snapshot : server.namespace.snapshots(MOUNT)) {
             if (!snapshots.contains(snapshot.readVersion())) {
-                server.namespace.retireSnapshot(MOUNT, origin, snapshot.readVersion(), true);
+                retire(server, snapshot);
             }
         }
     }
@@ -386,12 +403,17 @@ public final class DraftModel {
     /** Checks that the two trees, the base and the snapshots have their blobs. No merge may be in flight. */
     public void checkBlobs(Server server) {
         Set<BlobId> gone = Set.copyOf(released);
-        long now = server.runner.readVersion();
-        DraftInfo info = server.namespace.drafts().get(MOUNT, draft);
-        Stream.concat(Stream.of(info.base(), info.at(now), new TreeRef(MOUNT, origin, now)),
-                snapshots.stream().map(version -> new TreeRef(MOUNT, origin, version)))
-                .forEach(tree -> TreeImage.read(server.at(tree.version()), tree.directory()).nodes()
-                        .forEach((path, node) -> rule(Collections.disjoint(node.blobs(), gone), BLOBS_RULE,
-                                () -> path + " of " + tree + " has lost a blob of " + node.blobs())));
+        Consumer<TreeRef> check = tree -> TreeImage.read(server.at(tree.version()), tree.directory()).nodes()
+                .forEach((path, node) -> rule(Collections.disjoint(node.blobs(), gone), BLOBS_RULE,
+                        () -> path + " of " + tree + " has lost a blob of " + node.blobs()));
+        List<DraftInfo> drafts = new ArrayList<>();
+        // Nothing holds the latest version, and a fault can outlast the retention.
+        unless(Set.of(Reason.VERSION_TOO_OLD), () -> {
+            drafts.addAll(server.namespace.drafts().list(MOUNT));
+            long now = server.runner.readVersion();
+            Stream.of(draft, origin).forEach(top -> check.accept(new TreeRef(MOUNT, top, now)));
+        });
+        drafts.forEach(info -> check.accept(info.base()));
+        snapshots.forEach(version -> check.accept(new TreeRef(MOUNT, origin, version)));
     }
 }
