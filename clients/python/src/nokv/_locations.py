@@ -170,11 +170,11 @@ class LocationReader:
                     verify()  # The object may have become shorter than the range.
                 raise
             self._verify(entry, content, state)
-            return data
+            return bytes(data)
         verify()
         data = bytes(filesystem.cat_file(location, start=start, end=end))
         verify()
-        return data
+        return bytes(data)
 
     def _read_local(self, storage: Storage, entry: Entry, content: Content, start: int, end: int) -> bytes:
         path = urllib.parse.unquote(urllib.parse.urlsplit(content.location).path, errors="surrogateescape")

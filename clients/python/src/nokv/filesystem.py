@@ -211,7 +211,7 @@ class NokvFileSystem(AbstractFileSystem):
 
     def _walk_mounts(self, maxdepth: int | None, topdown: bool, on_error: Any, detail: bool) -> Iterator[tuple[str, Any, Any]]:
         mounts = {details["name"][1:]: details for details in self._mounts()}
-        listed = ("/", mounts, {}) if detail else ("/", list(mounts), [])
+        listed: tuple[str, Any, Any] = ("/", mounts, {}) if detail else ("/", list(mounts), [])
         if topdown:
             yield listed
         for mount in list(listed[1]) if maxdepth is None or maxdepth > 1 else ():
