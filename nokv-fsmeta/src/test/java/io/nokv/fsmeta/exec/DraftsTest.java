@@ -304,6 +304,7 @@ class DraftsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aDroppedOrDeletedDraftReleasesItsBase() {
         createDraft();
         Drafts drafts = fs.namespace().drafts();
