@@ -4,19 +4,16 @@ import static io.nokv.sql.catalog.TableColumn.bigint;
 import static io.nokv.sql.catalog.TableColumn.text;
 import static io.nokv.sql.catalog.TableColumn.timestamp;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.sql.api.Column;
-import io.nokv.sql.json.Jsonb;
-import java.time.Instant;
+import io.nokv.sql.type.Datum;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A row of the table of sources, as of {@code nowMillis}. */
-public record SourceRow(Source source, String path, long nowMillis) {
+public record SourceRow(Source source, String path, long nowMillis, Datum problems) {
     static List<TableColumn> columns() {
         return List.of(EntryColumns.mount(),
                 bigint("directory", "Inode number of the directory", (_, s) -> of(s).directory()),
@@ -62,19 +59,6 @@ public record SourceRow(Source source, String path, long nowMillis) {
             case MAINTAINED -> true;
             case NOT_MAINTAINED -> false;
         };
-    }
-
-    private Jsonb problems() {
-        ArrayNode all = JsonNodeFactory.instance.arrayNode();
-        for (SourceHealth.Problem problem : source.problems()) {
-            String separator = path.endsWith("/") || problem.path().isEmpty() ? "" : "/";
-            all.addObject().put("path", path + separator + problem.path().replace("\0", "\\x00"))
-                    .put("message", problem.message().replace("\0", "\\x00"))
-                    .put("since",
-                            problem.sinceMillis() == 0 ? null : Instant.ofEpochMilli(problem.sinceMillis()).toString())
-                    .put("fails_waits", problem.failsWaits());
-        }
-        return Jsonb.parse(all.toString());
     }
 
     private static Source of(Object row) {

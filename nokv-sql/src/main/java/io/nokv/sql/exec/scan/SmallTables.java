@@ -14,6 +14,7 @@ import io.nokv.sql.catalog.SnapshotRow;
 import io.nokv.sql.catalog.SourceRow;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.TextOrder;
+import io.nokv.sql.json.ProblemsJson;
 import java.util.Comparator;
 import java.util.List;
 
@@ -59,8 +60,10 @@ final class SmallTables {
 
     static Source sources(NamespaceView view, String mount, Execution x) {
         return Source.of(x.namespace().sources().list(mount, view.version()).stream()
-                .map(source -> new SourceRow(source, NameEscapes.escape(view.pathOf(mount, source.directory())),
-                        x.nowMillis()))
+                .map(source -> {
+                    String path = NameEscapes.escape(view.pathOf(mount, source.directory()));
+                    return new SourceRow(source, path, x.nowMillis(), ProblemsJson.of(source, path));
+                })
                 .toList());
     }
 }
