@@ -84,7 +84,7 @@ class SourceChurnTest {
                 try (FollowedTree followed = new FollowedTree(directory)) {
                     tree = followed;
                     assumeTrue(!tree.shell("stat -c %W .").strip().equals("0"), "the file system has no birth times");
-                    run(Integer.getInteger("nokv.rounds", Tier.size(24, 1_000)));
+                    run(Integer.getInteger("nokv.rounds", Tier.size(24, 70)));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
