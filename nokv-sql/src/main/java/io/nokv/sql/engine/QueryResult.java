@@ -75,6 +75,7 @@ final class QueryResult implements SqlResult {
         if (!isAhead) {
             return cursor.next();
         }
+        execution.cancellation().tickOfWait();
         Object[] row = firstRow;
         isAhead = false;
         firstRow = null;
