@@ -37,7 +37,7 @@ class PathArgumentsTest {
     private static final Set<String> OTHER_LABELS = Set.of("ACTION", "ADDRESS", "BYTES", "CHAR", "COLUMNS", "COMMAND",
             "FIELD=COLUMN", "FORMAT", "FROM", "HOST:PORT", "HOW", "ID", "MODE", "MOUNT", "MOUNT[:/PATH]", "N", "NAME",
             "NAMES", "OPERATOR", "ORDER", "OWNER", "P", "PATH", "PREFIX", "READ_VERSION", "REGION", "ROLE",
-            "ROOT_INODE", "SIZE", "SQL",
+            "ROOT_INODE", "SIZE", "ORIGIN", "TO_PATH", "SNAPSHOT", "BUCKET=PATH@SNAPSHOT", "SQL",
             "CONSUMER", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION", "ZONE");
     private static final Set<String> OTHER_FIELDS = Set.of("avatica.authentication", "mount",
             "listen", "store.url", "store.peerAddress",

@@ -120,7 +120,8 @@ public final class DraftCommand implements Runnable {
         }
     }
 
-    @Command(name = "create", description = "Copies a directory tree to a new draft, without copying file contents.")
+    @Command(name = "create", description = "Copies a directory tree to a new draft, without copying file contents.", footer = {
+            "", "Example: nokv draft create /datasets/imagenet /work/relabel"})
     static final class Create extends NamespaceCommand.InMount {
         @Parameters(index = "0", paramLabel = "ORIGIN", description = "The directory that merges will change.")
         private String origin = "";
@@ -149,7 +150,8 @@ public final class DraftCommand implements Runnable {
         }
     }
 
-    @Command(name = "list", description = "Lists the drafts of a mount.")
+    @Command(name = "list", description = "Lists the drafts of a mount.", footer = {"",
+            "Example: nokv draft list --mount datasets"})
     static final class ListDrafts extends NamespaceCommand.InMount {
         ListDrafts(Terminal terminal) {
             super(terminal);
@@ -161,7 +163,8 @@ public final class DraftCommand implements Runnable {
         }
     }
 
-    @Command(name = "diff", description = "Lists the changes of a draft since its creation or last merge.")
+    @Command(name = "diff", description = "Lists the changes of a draft since its creation or last merge.", footer = {
+            "", "Example: nokv draft diff /work/relabel"})
     static final class Diff extends OnVersion {
         Diff(Terminal terminal) {
             super(terminal);
@@ -176,7 +179,8 @@ public final class DraftCommand implements Runnable {
         }
     }
 
-    @Command(name = "conflicts", description = "Lists the paths that a draft and its origin have changed differently.")
+    @Command(name = "conflicts", description = "Lists the paths that a draft and its origin have changed differently.", footer = {
+            "", "Example: nokv draft conflicts /work/relabel"})
     static final class Conflicts extends OnVersion {
         Conflicts(Terminal terminal) {
             super(terminal);
@@ -196,7 +200,8 @@ public final class DraftCommand implements Runnable {
     }
 
     @Command(name = "merge", description = {"Applies the changes of a draft to its origin, in one transaction.",
-            "If there are conflicts and no winner, it changes nothing and fails."})
+            "If there are conflicts and no winner, it changes nothing and fails."}, footer = {"",
+                    "Example: nokv draft merge /work/relabel"})
     static final class Merge extends OnVersion {
         /** The values of {@code --winner}. */
         private enum Side {
@@ -232,7 +237,8 @@ public final class DraftCommand implements Runnable {
         }
     }
 
-    @Command(name = "drop", description = "Ends a draft, releases its base version, and moves its directory to the trash.")
+    @Command(name = "drop", description = "Ends a draft, releases its base version, and moves its directory to the trash.", footer = {
+            "", "Example: nokv draft drop /work/relabel"})
     static final class Drop extends OnDraft {
         @Option(names = "--keep-files", description = "Keeps the directory as an ordinary one.")
         private boolean keepFiles;

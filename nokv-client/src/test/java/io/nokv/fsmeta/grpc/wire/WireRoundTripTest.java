@@ -25,6 +25,7 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.proto.fsmeta.v1.InodeInfo;
 import io.nokv.proto.fsmeta.v1.MountInfo;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -130,8 +131,10 @@ class WireRoundTripTest {
             case 1 -> new Mutation.SetAttr(mount, number(), maybeInt(), maybeInt(), maybeInt(), maybeLong(),
                     maybeLong(), maybeLong(), maybeLong()).with(
                             random.nextBoolean()
-                                    ? Mutation.SetAttrOption.values()
-                                    : new Mutation.SetAttrOption[]{Mutation.SetAttrOption.values()[random.nextInt(3)]});
+                                    // A refresh is valid only without other options.
+                                    ? EnumSet.complementOf(EnumSet.of(Mutation.SetAttrOption.REFRESH))
+                                            .toArray(Mutation.SetAttrOption[]::new)
+                                    : new Mutation.SetAttrOption[]{Mutation.SetAttrOption.values()[random.nextInt(4)]});
             case 2 -> new Mutation.Link(mount, number(), number(), name());
             case 3 -> new Mutation.Unlink(mount, number(), name());
             case 4 -> new Mutation.RemoveDir(mount, number(), name());

@@ -373,6 +373,8 @@ class LocalWorkTest {
     private void anIdleSurveyHidesNoCommit() {
         long directory = mount.directoryApartFrom(mount.rootLeader());
         long node = follower(directory);
+        // A change of the routes starts a new survey, and the root may not have learned those of the set-up yet.
+        cluster.pause(2 * SECOND);
         Timestamp idle = completeVersion(node);
         cluster.pause(SECOND);
         assertEquals(idle, completeVersion(node));
