@@ -58,6 +58,7 @@ public final class NokvSqlEngine implements SqlEngine {
     private final LocalNamespace namespace;
     private final Ports ports;
     private final Topology topology;
+    private final boolean isOfCluster;
     private final SqlCatalog catalog = Catalog.forMetaData();
     private final PlanCache plans;
     private final MemoryPool memory;
@@ -73,6 +74,7 @@ public final class NokvSqlEngine implements SqlEngine {
     private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, long tempFileBytes, boolean plain,
             int longScan,
             Topology topology) {
+        this.isOfCluster = topology != null;
         this.topology = topology == null
                 ? Topology.alone(() -> namespace.mounts().stream().map(Mount::name).toList())
                 : topology;
@@ -280,6 +282,10 @@ public final class NokvSqlEngine implements SqlEngine {
     /** After so many rows a scan is divided between threads. */
     int longScan() {
         return longScan;
+    }
+
+    boolean isOfCluster() {
+        return isOfCluster;
     }
 
     Topology topology() {

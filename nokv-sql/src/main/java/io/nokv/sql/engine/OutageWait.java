@@ -20,7 +20,7 @@ final class OutageWait {
 
     /** The server's default limit does not count, because a client that has set none must not wait for an hour. A change of a registry may have applied some rows. */
     static boolean appliesTo(SessionContext context, Run run) {
-        return run.timeoutMillis() > 0
+        return context.engine.isOfCluster() && run.timeoutMillis() > 0
                 && !Long.toString(run.timeoutMillis()).equals(context.options().defaults().get("statement_timeout"))
                 && (!run.plan().changes() || run.plan().parts().size() > 1 || run.plan().change().temporary() != null
                         || Changes.isTransactional(run.plan().change()));
