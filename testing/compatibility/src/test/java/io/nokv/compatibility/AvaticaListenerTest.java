@@ -139,7 +139,8 @@ class AvaticaListenerTest {
                       ('/demo/images/cats/2.jpg', 204800), ('/demo/images/cats/3.jpg', 204800),
                       ('/demo/images/dogs/1.jpg', 307200), ('/demo/images/dogs/2.jpg', 307200),
                       ('/demo/models/resnet.pt', 52428800)""";
-            case "./nokv snapshot create /demo --label v1" -> "SELECT * FROM SNAPSHOT_SUBTREE('/demo', label => 'v1')";
+            case "./nokv snapshot create /demo --label v1 --fixed" ->
+                "SELECT * FROM SNAPSHOT_SUBTREE('/demo', label => 'v1', fixed => true)";
             case "./nokv rm -r /demo/images/dogs" -> "DELETE FROM files WHERE path LIKE '/demo/images/dogs%'";
             // DELETE does not use the trash.
             case "./nokv snapshot restore /demo v1" ->

@@ -154,6 +154,9 @@ class MixedClusterTest {
     /** Starts with only node 0 upgraded. A cluster of 0.4.0 keeps the features of format 4 meanwhile. */
     private static void assertFormat5WaitsForTheLastNode(StormCluster cluster, Release release, Namespace upgraded,
             long directory) throws Exception {
+        for (int node = 0; node < StormCluster.NODES; node++) {
+            cluster.drain(node, false);
+        }
         for (int node = 1; node < StormCluster.NODES; node++) {
             String message = assertThrows(NamespaceException.class, () -> fix(upgraded, directory)).getMessage();
             assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
