@@ -45,7 +45,8 @@ class AccessControlTest {
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
             "readUnsynced",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
-            "withoutTrash", "noteFailure", "hasRegions", "storedViews", "drafts", "sources", "retention", "contents", "columnIndexes", "prepare",
+            "withoutTrash", "noteFailure", "hasRegions", "storedViews", "drafts", "sources", "retention", "contents",
+            "columnIndexes", "prepare",
             "release",
             "restartAt",
             "journals", "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath", "requireReadAccess");
