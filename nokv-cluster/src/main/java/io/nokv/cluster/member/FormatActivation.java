@@ -60,7 +60,7 @@ public final class FormatActivation {
         this.ports = ports;
         this.recording = new FairMutex(ports.scheduler());
         this.activation4 = router.endpoint(ACTIVATE_4, (region, _, _) -> activate(region, 4));
-        this.activation = router.endpoint(ACTIVATE, (region, format, _) -> activate(region, Math.toIntExact(format)));
+        this.activation = router.endpoint(ACTIVATE, (region, _, format) -> activate(region, Math.toIntExact(format)));
     }
 
     /** Returns the newest format that this node knows to be active. A leader of the root knows before it issues a timestamp. Does not wait. */
