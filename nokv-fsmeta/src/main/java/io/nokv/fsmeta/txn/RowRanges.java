@@ -10,7 +10,7 @@ public interface RowRanges {
     /** Returns the highest readable version that is at most {@code version}, or 0. The readable versions only become fewer. */
     long readableAtOrBefore(long version);
 
-    /** Durably removes all versions of the rows in a span, without work for each row. Nobody may write there meanwhile. */
+    /** Durably removes all versions of the rows in a span, without work for each row. The span must get no writes meanwhile. */
     void erase(Span span);
 
     /**

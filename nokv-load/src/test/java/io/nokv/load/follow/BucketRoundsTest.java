@@ -112,7 +112,7 @@ class BucketRoundsTest {
         objects.putAll(Map.of("a/new", 1L, "a/bridged", 2L, "a/again", 3L));
         for (String message : List.of(record.formatted("s3:ObjectRemoved:Delete", "AWS:ada", "a/old"),
                 record.formatted("ObjectCreated:Put", "zoë", "a/new"),
-                // Somebody has written this object again, and that event is late.
+                // A client has written this object again, and that event is late.
                 record.formatted("ObjectRemoved:Delete", "AWS:ada", "a/again"),
                 "{'detail-type': 'Object Created', 'detail': {'requester': '123456789012', 'bucket': {'name': 'b'},"
                         + " 'object': {'key': 'a/bridged'}}}")) {
