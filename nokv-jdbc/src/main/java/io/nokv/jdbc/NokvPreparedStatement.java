@@ -30,6 +30,7 @@ import java.time.Period;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
+import java.util.UUID;
 import org.apache.calcite.avatica.ColumnMetaData;
 import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.remote.TypedValue;
@@ -228,7 +229,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, instant.toEpochMilli());
         } else if (x instanceof LocalDateTime || x instanceof LocalDate || x instanceof LocalTime) {
             setLocal(index, (Temporal) x);
-        } else if (x instanceof Duration || x instanceof Period) {
+        } else if (x instanceof Duration || x instanceof Period || x instanceof UUID) {
             setString(index, x.toString());
         } else if (x instanceof Date d) {
             setDate(index, d);

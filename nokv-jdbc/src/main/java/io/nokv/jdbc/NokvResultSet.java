@@ -22,6 +22,7 @@ import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.HexFormat;
 import java.util.TimeZone;
+import java.util.UUID;
 import org.apache.calcite.avatica.AvaticaResultSet;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
@@ -123,7 +124,14 @@ final class NokvResultSet extends LabeledResultSet {
             }
             case Types.TIMESTAMP -> {
                 long instant = super.getLong(column);
+                if (instant == Long.MAX_VALUE || instant == Long.MIN_VALUE) {
+                    return infinity(instant);
+                }
                 return wasNull() ? null : times.text(instant);
+            }
+            case Types.DATE -> {
+                long day = super.getLong(column);
+                return day == Integer.MAX_VALUE || day == Integer.MIN_VALUE ? infinity(day) : super.getString(column);
             }
             case Types.TIME -> {
                 long millis = super.getLong(column);
@@ -137,6 +145,10 @@ final class NokvResultSet extends LabeledResultSet {
                 return super.getString(column);
             }
         }
+    }
+
+    private static String infinity(long sign) {
+        return sign > 0 ? "infinity" : "-infinity";
     }
 
     // Numbers
@@ -289,6 +301,9 @@ final class NokvResultSet extends LabeledResultSet {
             case Types.DATE -> getDate(column);
             case Types.TIME -> getTime(column);
             case Types.ARRAY -> getArray(column);
+            case Types.OTHER -> NokvResultSetMetaData.isUuid(columnMetaDataList.get(column - 1).type.name)
+                    ? getUuid(column)
+                    : super.getObject(column);
             default -> super.getObject(column);
         };
     }
@@ -302,6 +317,15 @@ final class NokvResultSet extends LabeledResultSet {
         return value == null || wasNull() ? null : type.cast(value);
     }
 
+    private UUID getUuid(int column) throws SQLException {
+        String text = getString(column);
+        try {
+            return text == null ? null : UUID.fromString(text);
+        } catch (IllegalArgumentException e) {
+            return refuse(column, UUID.class);
+        }
+    }
+
     private Object convert(int column, Class<?> type) throws SQLException {
         if (type == String.class) {
             return getString(column);
@@ -310,6 +334,8 @@ final class NokvResultSet extends LabeledResultSet {
             return text == null
                     ? null
                     : type == Duration.class ? IntervalText.toDuration(text) : IntervalText.toPeriod(text);
+        } else if (type == UUID.class) {
+            return getUuid(column);
         } else if (type == Long.class) {
             return getLong(column);
         } else if (type == Integer.class) {

@@ -3,6 +3,7 @@ package io.nokv.jdbc;
 import java.sql.Array;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.UUID;
 import org.apache.calcite.avatica.AvaticaResultSetMetaData;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
@@ -136,6 +137,13 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     @Override
     public String getColumnClassName(int column) throws SQLException {
+        if (isUuid(getColumnTypeName(column))) {
+            return UUID.class.getName();
+        }
         return getColumnType(column) == Types.ARRAY ? Array.class.getName() : super.getColumnClassName(column);
+    }
+
+    static boolean isUuid(String typeName) {
+        return "UUID".equals(typeName);
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.ConflictSite;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -277,7 +278,7 @@ final class StepRights implements StepGuard {
         if (message == null || mounts.stream().allMatch(mount -> rights.requireRead(mount) == null)) {
             return failure;
         }
-        NamespaceException masked = new NamespaceException(failure.reason(), message);
+        NamespaceException masked = new NamespaceException(failure.reason(), message, ConflictSite.of(failure));
         return failure.step() < 0 ? masked : masked.inStep(failure.step());
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -315,6 +316,10 @@ public final class ConfigLayers {
                 }
             });
         }
+        if (root.at("/postgres/defaults").asBoolean()) {
+            root.withObjectProperty("postgres").putIfAbsent("dialect", TextNode.valueOf("postgresql"));
+            root.withObjectProperty("jdbc").putIfAbsent("readCommitted", BooleanNode.TRUE);
+        }
         return root;
     }
 
@@ -356,6 +361,8 @@ public final class ConfigLayers {
         Given given = values.get(field);
         return given != null
                 ? given.origin()
-                : tree().at("/" + field.replace('.', '/')).isMissingNode() ? DEFAULT : "derived from memoryBytes";
+                : tree().at("/" + field.replace('.', '/')).isMissingNode()
+                        ? DEFAULT
+                        : "derived from " + (field.startsWith("engine.") ? "memoryBytes" : "postgres.defaults");
     }
 }

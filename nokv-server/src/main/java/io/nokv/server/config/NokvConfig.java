@@ -123,7 +123,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     /** The same with another port for clients of PostgreSQL. ConfigException. */
     public NokvConfig withPostgresPort(int port) {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
-                new PostgresSection(port, postgres.replicaPort(), postgres.dialect()), grpc, http, cluster, tls,
+                new PostgresSection(port, postgres.replicaPort(), postgres.dialect(), postgres.defaults()), grpc, http,
+                cluster, tls,
                 adminPasswordFile,
                 insecure, log, users, backup, tokens, avatica);
     }

@@ -11,8 +11,9 @@ import java.util.Map;
  * @param port 0 lets the system choose; null for the usual one, or any free one when that is taken
  * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
  * @param dialect of sessions that do not choose one; null for that of {@code jdbc}
+ * @param defaults whether {@link ConfigLayers} selects the dialect {@code postgresql} for this port, and {@code jdbc.readCommitted}, unless they are set
  */
-public record PostgresSection(Integer port, Integer replicaPort, String dialect) {
+public record PostgresSection(Integer port, Integer replicaPort, String dialect, Boolean defaults) {
     static final Bounds PORT = Bounds.port("postgres.port", PostgresOptions.DEFAULT_PORT);
     static final Bounds REPLICA_PORT = Bounds.port("postgres.replicaPort", 0);
 
@@ -20,12 +21,22 @@ public record PostgresSection(Integer port, Integer replicaPort, String dialect)
         port = port == null ? null : PORT.of(port);
         replicaPort = REPLICA_PORT.of(replicaPort);
         dialect = dialect == null ? null : NokvConfig.JdbcSection.checkedDialect("postgres.dialect", dialect);
+        defaults = Boolean.TRUE.equals(defaults);
+    }
+
+    public PostgresSection(Integer port, Integer replicaPort, String dialect) {
+        this(port, replicaPort, dialect, null);
+    }
+
+    /** Returns the dialect of the sessions that do not choose one. */
+    public String effectiveDialect(NokvConfig.JdbcSection jdbc) {
+        return dialect == null ? jdbc.dialect() : dialect;
     }
 
     /** Returns the settings with which the port's sessions start. It omits the dialect {@code nokv}, so that LIKE keeps this port's escapes. */
     public Map<String, String> sessionDefaults(NokvConfig.JdbcSection jdbc) {
         Map<String, String> values = new HashMap<>(jdbc.sessionDefaults());
-        String chosen = dialect == null ? jdbc.dialect() : dialect;
+        String chosen = effectiveDialect(jdbc);
         values.compute(Dialect.SETTING, (_, _) -> chosen.equals("nokv") ? null : chosen);
         return values;
     }

@@ -55,12 +55,14 @@ public final class Doctor {
         if (runs || isNamed) {
             Server running = server.apply(config);
             found.addAll(HealthCheck.check(running));
+            found.add(SqlDefaultsCheck.check(running, config));
             found.addAll(PipelineCheck.messages(running));
             found.addAll(AclCheck.check(running));
             found.addAll(BlobCheck.check(running));
             found.addAll(HistoryReport.check(running));
         } else {
             found.add(Finding.ok("server", "no server is running on this data directory"));
+            found.add(SqlDefaultsCheck.check(config));
             found.addAll(AclCheck.check(directory, config));
         }
         if (checksStore && config.store().isElsewhere()) {

@@ -24,6 +24,7 @@ import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.http.OperatorEndpoint.Readiness;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.log.SlowOperations;
+import io.nokv.server.metrics.Exposition;
 import io.nokv.server.metrics.MountMetrics;
 import io.nokv.server.metrics.StatementMetrics;
 import io.nokv.server.tls.ServerTls;
@@ -51,6 +52,7 @@ public final class ClientServers {
     private final ServedDatabase database;
     private final Readiness readiness;
     private final boolean mountNames;
+    private final String sqlDefaults;
     private final StatementMetrics statements = new StatementMetrics();
     private Statements running;
     private SlowOperations slow;
@@ -71,6 +73,11 @@ public final class ClientServers {
         this.host = config.listen();
         this.database = database;
         this.mountNames = config.http().mountNames();
+        this.sqlDefaults = new Exposition()
+                .metric("nokv_sql_defaults_info", "gauge", "Always 1. The labels give the defaults of SQL sessions.")
+                .sample(1, "postgres_dialect", config.postgres().effectiveDialect(config.jdbc()), "read_committed",
+                        config.jdbc().readCommitted().toString())
+                .toString();
     }
 
     /**
@@ -255,7 +262,8 @@ public final class ClientServers {
     public String metrics(boolean mounts) {
         String ofClients = areListening()
                 ? RpcMetricsText.of(grpc.metrics())
-                        + statements.text(jdbc.connectionCount() + postgres.connectionCount()) + quotas.metrics()
+                        + statements.text(jdbc.connectionCount() + postgres.connectionCount()) + sqlDefaults
+                        + quotas.metrics()
                 : "";
         return ofClients + (mounts ? ofMounts() : "");
     }

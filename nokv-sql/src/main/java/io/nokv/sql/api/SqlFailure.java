@@ -48,6 +48,11 @@ public final class SqlFailure extends RuntimeException {
                 + (withPosition && line > 0 ? " (line " + line + ", column " + column + ")" : "");
     }
 
+    /** Returns this failure with another description of the problem. */
+    public SqlFailure withProblem(String description) {
+        return copy(description);
+    }
+
     /** Returns this failure with a remedy, such as "use DROP INDEX". */
     public SqlFailure withHint(String remedy) {
         SqlFailure copy = copy(problem);

@@ -25,6 +25,7 @@ import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.ParameterValues;
+import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.ReturningClause;
@@ -138,7 +139,7 @@ final class SessionExecutor implements SqlExecutor {
                         timeoutMillis);
             };
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            throw SqlErrors.of(e);
+            throw ConflictPaths.named(SqlErrors.of(e), namespace, mount());
         }
     }
 
@@ -169,7 +170,10 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     private Object[] bind(List<Object> parameters, PlannedStatement plan) {
-        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.state().zone(),
+        Object[] bound = ParameterValues.bind(
+                RelativeTimes.resolve(parameters, plan.parameters(), engine.ports().clock()::wallMillis,
+                        context.state().zone()),
+                plan.parameters(), context.state().zone(),
                 engine.serverMemory().rows());
         return plan.hasPart(part -> part.returning() != null)
                 ? Arrays.copyOf(bound, bound.length + ReturningClause.PARAMETERS)
@@ -317,7 +321,7 @@ final class SessionExecutor implements SqlExecutor {
         try {
             work.run();
         } catch (RuntimeException e) {
-            throw SqlErrors.of(e);
+            throw ConflictPaths.named(SqlErrors.of(e), namespace, mount());
         }
     }
 

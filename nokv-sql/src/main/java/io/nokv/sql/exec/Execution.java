@@ -264,6 +264,11 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     @Override
+    public long clockMillis() {
+        return Math.max(nowMillis, ports.clock().wallMillis());
+    }
+
+    @Override
     public String mount() {
         return terms.mount();
     }

@@ -63,6 +63,10 @@ public final class Casts {
     public static Expr compile(RexNode operand, Expr value, RelDataType to, Dialect dialect) {
         Cast cast = of(operand.getType(), to, dialect);
         boolean zoned = usesZone(operand.getType(), to);
+        if (usesClock(operand, to)) {
+            return withRelativeTimes(operand, value, operand instanceof RexDynamicParam ? new CachingCast(cast) : cast,
+                    zoned);
+        }
         if (!(operand instanceof RexLiteral literal)) {
             return apply(operand instanceof RexDynamicParam ? new CachingCast(cast) : cast, value, zoned);
         }
@@ -72,6 +76,22 @@ public final class Casts {
         }
         Zoned converted = new Zoned(zone -> cast.of(constant, zone));
         return zoned ? converted : (_, _) -> converted.in(ZoneOffset.UTC);
+    }
+
+    /** Returns whether the operand may be a text such as 'today', so that the planner must not evaluate the cast. */
+    public static boolean usesClock(RexNode operand, RelDataType to) {
+        return SqlTypeUtil.inCharFamily(operand.getType()) && RelativeTimes.appliesTo(NamedType.idOf(to))
+                && (!(operand instanceof RexLiteral literal) || RelativeTimes.isRelative(ExprCompiler.value(literal)));
+    }
+
+    private static Expr withRelativeTimes(RexNode operand, Expr value, Cast cast, boolean zoned) {
+        Expr converted = apply(cast, (row, frame) -> {
+            Object text = value.eval(row, frame);
+            return RelativeTimes.isRelative(text)
+                    ? RelativeTimes.resolve((String) text, frame.nowMillis(), frame.zone())
+                    : text;
+        }, zoned);
+        return operand instanceof RexLiteral ? (_, frame) -> frame.once(converted) : converted;
     }
 
     /** A cast that keeps its last result, so that a parameter is not converted again for each row. */
@@ -170,7 +190,10 @@ public final class Casts {
                     ? DateTimes.timeOfDay(interval.micros())
                     : LocalTimes.timeOfDay((Long) value, zone);
             case TIMESTAMP, LOCAL_TIMESTAMP -> switch (from) {
-                case DATE -> (value, zone) -> DateTimes.checked(LocalTimes.startOf((Integer) value, zone));
+                case DATE -> (value, zone) -> {
+                    long start = LocalTimes.startOf((Integer) value, zone);
+                    return Infinity.is(start) ? start : DateTimes.checked(start);
+                };
                 case LOCAL_TIMESTAMP -> (value, zone) -> LocalTimes.ofWall((Long) value, zone);
                 case TIMESTAMP -> (value, zone) -> LocalTimes.wall((Long) value, zone);
                 case TIME ->
@@ -233,7 +256,8 @@ public final class Casts {
         }
     }
 
-    static BigDecimal toDecimal(Object value) {
+    /** Converts a number, a text or a Boolean as CAST does. */
+    public static BigDecimal toDecimal(Object value) {
         return switch (value) {
             case String s -> parseDecimal(s, "DECIMAL");
             case Double d -> toDecimal(d, DOUBLE_DIGITS);

@@ -44,6 +44,16 @@ public final class DateTimes {
         return millis;
     }
 
+    /** Returns the local timestamp at which a date begins. It is infinite if the date is. */
+    public static long midnight(int date) {
+        return Infinity.isDate(date) ? Infinity.timestamp(date) : date * DAY_MILLIS;
+    }
+
+    /** Returns the date of a local timestamp, or fails with 22008. */
+    public static int dateOf(long wall) {
+        return Infinity.is(wall) ? Infinity.date(wall) : checkedDate(Math.floorDiv(wall, DAY_MILLIS));
+    }
+
     /** Returns the day of a date. The year -1 is 1 BC. */
     public static int date(int year, int month, int day) {
         try {
@@ -80,6 +90,9 @@ public final class DateTimes {
 
     /** Adds the months, then the days, then the time. Digits beyond milliseconds are cut off. */
     public static long plus(long instant, Interval interval, ZoneId zone) {
+        if (Infinity.is(instant)) {
+            return instant;
+        }
         long result = checked(instant);
         if (interval.months() != 0) {
             result = checked(LocalTimes.instant(LocalTimes.local(result, zone).plusMonths(interval.months()), zone));
@@ -92,7 +105,13 @@ public final class DateTimes {
 
     /** Returns {@code a - b} in days of 24 hours and the rest. */
     public static Interval between(long a, long b) {
-        return Interval.of(0, (a - b) / DAY_MILLIS, (a - b) % DAY_MILLIS * 1_000);
+        long millis = difference(a, b);
+        return Interval.of(0, millis / DAY_MILLIS, millis % DAY_MILLIS * 1_000);
+    }
+
+    /** Returns {@code a - b} in milliseconds. Fails with 22008 for an infinite time, because intervals are finite. */
+    public static long difference(long a, long b) {
+        return Infinity.requireFinite(a, "subtract with") - Infinity.requireFinite(b, "subtract with");
     }
 
     /** Returns {@code to - from} in the years, months and days of the calendar. */
@@ -122,14 +141,16 @@ public final class DateTimes {
                             "use a positive interval"
                                     + " such as '15 minutes', without months, years or fractions of a millisecond");
         }
-        return checked(time - Math.floorMod(time - origin, stride.millis()));
+        return Infinity.is(time) ? time : checked(time - Math.floorMod(difference(time, origin), stride.millis()));
     }
 
     /** Returns the number of whole units from one instant to another. */
     public static Object unitsBetween(TimeField unit, long from, long to, ZoneId zone) {
         long units = unit.months() > 0
                 ? ChronoUnit.MONTHS.between(LocalTimes.local(from, zone), LocalTimes.local(to, zone)) / unit.months()
-                : unit == TimeField.MICROSECOND ? (to - from) * 1_000 : (to - from) / (unit.micros() / 1_000);
+                : unit == TimeField.MICROSECOND
+                        ? difference(to, from) * 1_000
+                        : difference(to, from) / (unit.micros() / 1_000);
         return Arithmetic.bounded(units, Integer.MIN_VALUE, Integer.MAX_VALUE, "INTEGER");
     }
 }

@@ -28,6 +28,11 @@ public interface Frame {
     /** Time at which the statement began: the same for the whole statement. */
     long nowMillis();
 
+    /** Returns the current time, which advances during the statement. */
+    default long clockMillis() {
+        return nowMillis();
+    }
+
     /** Mount that paths without one mean; also CURRENT_CATALOG's answer. */
     String mount();
 

@@ -26,18 +26,21 @@ public final class LocalTimes {
     }
 
     static LocalDateTime local(long instant, ZoneId zone) {
-        return LocalDateTime.ofInstant(Instant.ofEpochMilli(instant), zone);
+        return LocalDateTime.ofInstant(Instant.ofEpochMilli(Infinity.requireFinite(instant, "take the fields of")),
+                zone);
     }
 
     /** What the clocks show, as if they were in UTC. */
     public static long wall(long instant, ZoneId zone) {
-        return instant + offset(instant, zone);
+        return Infinity.is(instant) ? instant : instant + offset(instant, zone);
     }
 
     /** The instant at which the clocks show {@code wall}. */
     public static long ofWall(long wall, ZoneId zone) {
-        return instant(LocalDateTime.ofEpochSecond(Math.floorDiv(wall, 1000L),
-                (int) Math.floorMod(wall, 1000L) * 1_000_000, ZoneOffset.UTC), zone);
+        return Infinity.is(wall)
+                ? wall
+                : instant(LocalDateTime.ofEpochSecond(Math.floorDiv(wall, 1000L),
+                        (int) Math.floorMod(wall, 1000L) * 1_000_000, ZoneOffset.UTC), zone);
     }
 
     static long offset(long instant, ZoneId zone) {
@@ -45,20 +48,25 @@ public final class LocalTimes {
     }
 
     public static int date(long instant, ZoneId zone) {
-        return Math.toIntExact(Math.floorDiv(wall(instant, zone), DAY_MILLIS));
+        return Infinity.is(instant)
+                ? Infinity.date(instant)
+                : Math.toIntExact(Math.floorDiv(wall(instant, zone), DAY_MILLIS));
     }
 
     static int timeOfDay(long instant, ZoneId zone) {
-        return (int) Math.floorMod(wall(instant, zone), DAY_MILLIS);
+        return (int) Math.floorMod(wall(Infinity.requireFinite(instant, "take the time of day of"), zone), DAY_MILLIS);
     }
 
     /** When the day begins; in some zones not at midnight. */
     public static long startOf(int date, ZoneId zone) {
-        return ofWall(date * DAY_MILLIS, zone);
+        return ofWall(DateTimes.midnight(date), zone);
     }
 
     /** The offset follows only where the text alone would mean another instant: for the first of two like times. */
     static String text(long instant, ZoneId zone) {
+        if (Infinity.is(instant)) {
+            return Infinity.text(instant);
+        }
         LocalDateTime local = local(instant, zone);
         String text = TimeText.ofDate(local.toLocalDate()) + " "
                 + TimeText.ofTime((int) (local.toLocalTime().toNanoOfDay() / 1_000_000L));
@@ -69,7 +77,14 @@ public final class LocalTimes {
 
     /** The text as an instant: read in {@code zone} unless it names its own. */
     static long parse(String text, ZoneId zone) {
-        return of(TimeText.written(text, "TIMESTAMP"), zone);
+        Long infinite = Infinity.parse(text);
+        return infinite != null ? infinite : of(TimeText.written(text, "TIMESTAMP"), zone);
+    }
+
+    /** Parses a timestamp without a zone. As in PostgreSQL, a zone in the text is ignored. */
+    static long parseLocal(String text) {
+        Long infinite = Infinity.parse(text);
+        return infinite != null ? infinite : instant(TimeText.written(text, "TIMESTAMP").local(), ZoneOffset.UTC);
     }
 
     static long of(TimeText.Written written, ZoneId zone) {

@@ -34,7 +34,9 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case VARBINARY -> "\\x" + HexFormat.of().formatHex((byte[]) value);
             case TIMESTAMP -> ValueText.ofInstant((Long) value, zone, true);
             case LOCAL_TIMESTAMP -> ValueText.ofInstant((Long) value, ZoneOffset.UTC, false);
-            case DATE -> ValueText.ofDate(LocalDate.ofEpochDay((Integer) value));
+            case DATE -> Infinity.isDate((Integer) value)
+                    ? Infinity.text((Integer) value)
+                    : ValueText.ofDate(LocalDate.ofEpochDay((Integer) value));
             case TIME -> ValueText.ofTime((Integer) value, new StringBuilder()).toString();
             default -> value.toString();
         };
@@ -54,7 +56,7 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case DECIMAL -> Casts.parseDecimal(text, "DECIMAL");
             case VARBINARY -> ValueText.parseBytes(text);
             case TIMESTAMP -> LocalTimes.parse(text, zone);
-            case LOCAL_TIMESTAMP -> LocalTimes.instant(TimeText.written(text, "TIMESTAMP").local(), ZoneOffset.UTC);
+            case LOCAL_TIMESTAMP -> LocalTimes.parseLocal(text);
             case DATE -> TimeText.date(text);
             case TIME -> TimeText.time(text);
             default -> text;
@@ -72,8 +74,9 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case DOUBLE -> out.writeDouble(((Number) value).doubleValue());
             case DECIMAL -> NumericBinary.write(out, Values.decimal((Number) value));
             case VARBINARY -> out.writeBytes((byte[]) value);
-            case TIMESTAMP, LOCAL_TIMESTAMP -> out.writeLong(((Long) value - EPOCH_MILLIS) * 1_000L);
-            case DATE -> out.writeInt((Integer) value - EPOCH_DAY);
+            case TIMESTAMP, LOCAL_TIMESTAMP ->
+                out.writeLong(Infinity.is((Long) value) ? (Long) value : ((Long) value - EPOCH_MILLIS) * 1_000L);
+            case DATE -> out.writeInt((Integer) value - (Infinity.isDate((Integer) value) ? 0 : EPOCH_DAY));
             case TIME -> out.writeLong((Integer) value * 1_000L);
             case CHAR -> out.writeByte(((String) value).isEmpty() ? 0 : ((String) value).charAt(0));
             default -> ByteBufUtil.writeUtf8(out, value.toString());
@@ -92,8 +95,14 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case DOUBLE -> in.readDouble();
             case DECIMAL -> NumericBinary.read(in);
             case VARBINARY -> ByteBufUtil.getBytes(in.readSlice(in.readableBytes()));
-            case TIMESTAMP, LOCAL_TIMESTAMP -> Math.floorDiv(in.readLong(), 1_000L) + EPOCH_MILLIS;
-            case DATE -> (int) Math.min(Integer.MAX_VALUE, (long) in.readInt() + EPOCH_DAY);
+            case TIMESTAMP, LOCAL_TIMESTAMP -> {
+                long micros = in.readLong();
+                yield Infinity.is(micros) ? micros : Math.floorDiv(micros, 1_000L) + EPOCH_MILLIS;
+            }
+            case DATE -> {
+                int days = in.readInt();
+                yield Infinity.isDate(days) ? days : DateTimes.checkedDate((long) days + EPOCH_DAY);
+            }
             case TIME -> Math.clamp(in.readLong() / 1_000L, 0, TimeText.END_OF_DAY);
             case CHAR -> readText(in).replace("\0", "");
             default -> readText(in);

@@ -8,6 +8,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,7 +23,8 @@ public final class TimeText {
     private static final String DATE = "(-?\\d{4,9})[-/](\\d{1,2})[-/](\\d{1,2})";
     private static final Pattern COMPACT_DATE = Pattern.compile("^(\\d{4})(\\d{2})(\\d{2})(?=$|[ T])");
     private static final String TIME = "(\\d{1,2}):(\\d{1,2})(?::(\\d{1,2})(?:\\.(\\d{1,9}))?)?";
-    private static final String ZONE = " ?(Z|z|[+-]\\d(?!\\d)|[+-]\\d{2}(?::?\\d{2}(?::?\\d{2})?)?|UTC|GMT|[A-Z]\\w+(?:/[\\w+-]+)+)";
+    private static final String ZONE = " ?(Z|z|[+-]\\d(?!\\d)|[+-]\\d{2}(?::?\\d{2}(?::?\\d{2})?)?|[A-Z]\\w+(?:/[\\w+-]+)+|(?i:"
+            + String.join("|", ZoneNames.abbreviations()) + "))";
     private static final Pattern TIME_ALONE = Pattern
             .compile("(?:\\d{4}-\\d{2}-\\d{2}[ T])?" + TIME + "(?:" + ZONE + ")?");
     private static final Pattern TIMESTAMP = Pattern
@@ -44,7 +46,8 @@ public final class TimeText {
 
     /** Days since 1970; of a text with a time, its date. */
     public static int date(String text) {
-        return (int) written(text, "DATE").date.toEpochDay();
+        Long infinite = Infinity.parse(text);
+        return infinite != null ? Infinity.date(infinite) : (int) written(text, "DATE").date.toEpochDay();
     }
 
     /** Milliseconds of the day. */
@@ -83,7 +86,7 @@ public final class TimeText {
 
     private static ZoneId zone(String text) {
         return Character.isLetter(text.charAt(0)) && text.length() > 1
-                ? ZoneId.of(text)
+                ? Objects.requireNonNullElseGet(ZoneNames.find(text), () -> ZoneId.of(text))
                 : ZoneOffset.of(text.toUpperCase(Locale.ROOT));
     }
 

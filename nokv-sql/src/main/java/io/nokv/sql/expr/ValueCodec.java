@@ -12,6 +12,7 @@ import io.nokv.sql.json.JsonbTrees;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.ObjectNameType;
+import io.nokv.sql.type.Uuid;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -55,6 +56,7 @@ public final class ValueCodec {
     private static final int OBJECT_NAME = 14;
     /** A jsonb value that is read without parsing. Release 0.3.0 cannot read it, so it is only written to temporary files. */
     private static final int JSONB_TREE = 15;
+    private static final int UUID = 16;
 
     private static final BitSet NO_FIELDS = new BitSet();
 
@@ -130,6 +132,7 @@ public final class ValueCodec {
             case Object[] row -> writeRow(out.u8(ROW), row);
             case Interval interval -> out.u8(INTERVAL).signedVarint(interval.months()).signedVarint(interval.days())
                     .signedVarint(interval.micros());
+            case Uuid uuid -> out.u8(UUID).u64(uuid.high()).u64(uuid.low());
             case ArrayValue array -> {
                 writeText(out.u8(ARRAY), array.elementType().id().name());
                 out.varint(array.dimensions().size());
@@ -183,6 +186,7 @@ public final class ValueCodec {
             case BYTES -> in.bytes();
             case ROW -> readRow(in);
             case INTERVAL -> new Interval((int) in.signedVarint(), (int) in.signedVarint(), in.signedVarint());
+            case UUID -> new Uuid(in.u64(), in.u64());
             case ARRAY -> readArray(in);
             case JSON -> readType(in).parse(readText(in), ZoneOffset.UTC);
             case JSONB_TREE -> {

@@ -67,6 +67,9 @@ public final class ValueText {
     }
 
     static String ofInstant(long millis, ZoneId zone, boolean withOffset) {
+        if (Infinity.is(millis)) {
+            return Infinity.text(millis);
+        }
         ZoneOffset offset = zone instanceof ZoneOffset fixed
                 ? fixed
                 : zone.getRules().getOffset(Instant.ofEpochMilli(millis));

@@ -11,6 +11,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Arithmetic;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.LocalTimes;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.TimeField;
@@ -60,7 +61,9 @@ final class TimeFields {
         if (value instanceof Interval interval) {
             return ofInterval(field, interval);
         }
-        long millis = ((Number) value).longValue() * (type == DATE ? DateTimes.DAY_MILLIS : 1);
+        long millis = Infinity.requireFinite(
+                type == DATE ? DateTimes.midnight((Integer) value) : ((Number) value).longValue(),
+                "take the fields of");
         if (field == TimeField.EPOCH) {
             return BigDecimal.valueOf(millis, 3).setScale(type == DATE ? 0 : 6, RoundingMode.DOWN);
         }
@@ -143,6 +146,9 @@ final class TimeFields {
 
     /** Returns the start of the unit that contains an instant. A week starts on Monday. Units below the day keep the instant's offset. */
     static long truncate(TimeField unit, long instant, ZoneId zone) {
+        if (Infinity.is(instant)) {
+            return instant;
+        }
         long wall = LocalTimes.wall(instant, zone);
         if (unit.compareTo(TimeField.DAY) < 0) {
             return instant - Math.floorMod(wall, Math.max(1, unit.micros() / 1_000));

@@ -15,9 +15,11 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.LocalTimes;
 import io.nokv.sql.expr.NumberFormat;
 import io.nokv.sql.expr.TimeFormat;
+import io.nokv.sql.expr.ZoneNames;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
@@ -33,7 +35,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,11 @@ final class TimeFunctions {
     static void register(FunctionTable table) {
         table.add("NOW", Signature.of(TIMESTAMP, List.of(), Computed.ofSession("NOW", (_, frame) -> frame.nowMillis()))
                 .asTotal());
-        table.alias("NOW", "STATEMENT_TIMESTAMP");
+        table.alias("NOW", "STATEMENT_TIMESTAMP", "TRANSACTION_TIMESTAMP");
+        table.add("CLOCK_TIMESTAMP", Signature.of(TIMESTAMP, List.of(),
+                Computed.ofSession("CLOCK_TIMESTAMP", (_, frame) -> frame.clockMillis())).asTotal());
+        table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(DATE), v -> !Infinity.isDate((Integer) v[0]));
+        table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(INTERVAL), _ -> true);
         for (Column.Type type : TimeOperators.timestamps(table)) {
             timestamps(table, type);
         }
@@ -78,6 +83,7 @@ final class TimeFunctions {
 
     private static void timestamps(FunctionTable table, Column.Type type) {
         boolean instant = type == TIMESTAMP;
+        table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(type), v -> !Infinity.is((Long) v[0]));
         add(table, "DATE_TRUNC", type, List.of(VARCHAR, type),
                 (v, zone) -> TimeFields.truncate(TimeFields.unit(v[0]), (Long) v[1], zone));
         add(table, "DATE_BIN", type, List.of(INTERVAL, type, type),
@@ -92,8 +98,10 @@ final class TimeFunctions {
                     (Long) v[0], zone);
         })).asTotal().returning(age));
         table.add("TO_CHAR", Signature.of(VARCHAR, List.of(type, VARCHAR), Computed.ofSession("TO_CHAR",
-                (v, frame) -> emptyAsNull(v[1],
-                        TimeFormat.format((Long) v[0], (String) v[1], instant ? frame.zone() : null)))));
+                (v, frame) -> Infinity.is((Long) v[0])
+                        ? null
+                        : emptyAsNull(v[1],
+                                TimeFormat.format((Long) v[0], (String) v[1], instant ? frame.zone() : null)))));
     }
 
     private static void fields(FunctionTable table) {
@@ -140,22 +148,14 @@ final class TimeFunctions {
         }
     }
 
-    /** Accepts UTC and the names of places. PostgreSQL reads an offset with the opposite sign, and an abbreviation without summer time. */
+    /** Accepts names and abbreviations. It rejects an offset, because PostgreSQL reads that with the opposite sign. */
     private static ZoneId zone(Object value) {
-        String name = (String) value;
-        for (String known : name.contains("/") ? ZoneNames.ALL : Set.of("UTC", "GMT", "Z")) {
-            if (known.equalsIgnoreCase(name)) {
-                return ZoneId.of(known);
-            }
+        ZoneId zone = ZoneNames.find((String) value);
+        if (zone == null) {
+            throw SqlState.INVALID_PARAMETER.failure("time zone '" + Casts.shorten((String) value) + "' not recognized")
+                    .withHint("use a name such as 'Europe/Berlin' or 'UTC'");
         }
-        throw SqlState.INVALID_PARAMETER.failure(
-                "time zone '" + Casts.shorten(name) + "' not recognized")
-                .withHint("use a name such as 'Europe/Berlin' or 'UTC'");
-    }
-
-    /** Loaded on first use. */
-    private static final class ZoneNames {
-        static final Set<String> ALL = ZoneId.getAvailableZoneIds();
+        return zone;
     }
 
     private static void constructors(FunctionTable table) {
@@ -225,12 +225,12 @@ final class TimeFunctions {
     }
 
     private static long millis(Column.Type type, Object value) {
-        return ((Number) value).longValue() * (type == DATE ? DateTimes.DAY_MILLIS : 1);
+        return type == DATE ? DateTimes.midnight((Integer) value) : ((Number) value).longValue();
     }
 
     private static Object ofMillis(Column.Type type, long millis) {
         if (type == DATE) {
-            return DateTimes.checkedDate(Math.floorDiv(millis, DateTimes.DAY_MILLIS));
+            return DateTimes.dateOf(millis);
         }
         return type == TIME ? (Object) (int) Math.floorMod(millis, DateTimes.DAY_MILLIS) : (Object) millis;
     }

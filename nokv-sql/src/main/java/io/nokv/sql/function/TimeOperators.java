@@ -11,6 +11,7 @@ import static io.nokv.sql.api.Column.Type.TIMESTAMP;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.LocalTimes;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
@@ -56,8 +57,12 @@ final class TimeOperators {
 
     static void register(FunctionTable table) {
         plusAndMinus(table, DATE, DATE, INTEGER,
-                (v, sign, _) -> DateTimes.checkedDate((Integer) v[0] + sign * NumberOperators.whole(v[1])));
-        table.addTotal("-", INTEGER, List.of(DATE, DATE), v -> (Integer) v[0] - (Integer) v[1]);
+                (v, sign, _) -> Infinity.isDate((Integer) v[0])
+                        ? v[0]
+                        : (Object) DateTimes.checkedDate((Integer) v[0] + sign * NumberOperators.whole(v[1])));
+        table.addTotal("-", INTEGER, List.of(DATE, DATE),
+                v -> (int) (DateTimes.difference(DateTimes.midnight((Integer) v[0]), DateTimes.midnight((Integer) v[1]))
+                        / DateTimes.DAY_MILLIS));
         for (Column.Type type : timestamps(table)) {
             plusAndMinus(table, type, type, INTERVAL,
                     (v, sign, zone) -> DateTimes.plus((Long) v[0], signed(v[1], sign), zone));
@@ -72,7 +77,9 @@ final class TimeOperators {
         plusAndMinus(table, local, DATE, INTERVAL,
                 (v, sign, zone) -> DateTimes.plus(LocalTimes.startOf((Integer) v[0], zone), signed(v[1], sign), zone));
         commutative(table, "+", local, DATE, TIME,
-                (v, zone) -> LocalTimes.ofWall((Integer) v[0] * DateTimes.DAY_MILLIS + (Integer) v[1], zone));
+                (v, zone) -> LocalTimes.ofWall(
+                        DateTimes.midnight((Integer) v[0]) + (Infinity.isDate((Integer) v[0]) ? 0 : (Integer) v[1]),
+                        zone));
         plusAndMinus(table, TIME, TIME, INTERVAL, (v, sign, _) -> DateTimes
                 .timeOfDay((Integer) v[0] * 1_000L + signed(v[1], sign).micros() % Interval.DAY));
         table.add("-",
@@ -106,14 +113,14 @@ final class TimeOperators {
     /** Returns the rule by which a DATE plus days or months stays a DATE in {@link Dialect#NOKV}. {@code date} is the position of the date. */
     private static Rule dateRule(int date, int sign) {
         Resolution.Builder builder = Computed.strict(sign < 0 ? "-" : "+", v -> {
-            long wall = DateTimes.plus((Integer) v[date] * DateTimes.DAY_MILLIS, signed(v[1 - date], sign),
+            long wall = DateTimes.plus(DateTimes.midnight((Integer) v[date]), signed(v[1 - date], sign),
                     ZoneOffset.UTC);
-            if (wall % DateTimes.DAY_MILLIS != 0) {
+            if (!Infinity.is(wall) && wall % DateTimes.DAY_MILLIS != 0) {
                 throw SqlState.INVALID_PARAMETER.failure(
                         "only whole days can be added to or subtracted from a DATE; CAST the DATE to"
                                 + " TIMESTAMP first");
             }
-            return DateTimes.checkedDate(wall / DateTimes.DAY_MILLIS);
+            return DateTimes.dateOf(wall);
         });
         return (resolver,
                 operands) -> operands.size() == 2 && operands.get(date).id() == DATE

@@ -34,7 +34,7 @@ public final class TypeNames {
             Map.entry("time", SqlTypeName.TIME), Map.entry("timestamp", SqlTypeName.TIMESTAMP),
             Map.entry("timestamptz", SqlTypeName.TIMESTAMP_TZ), Map.entry("any", SqlTypeName.ANY));
     /** PostgreSQL's types that NoKV lacks. */
-    private static final Set<String> UNSUPPORTED = Set.of("uuid", "xml", "money", "bit", "varbit", "timetz", "inet",
+    private static final Set<String> UNSUPPORTED = Set.of("xml", "money", "bit", "varbit", "timetz", "inet",
             "cidr", "macaddr", "macaddr8", "point", "line", "lseg", "box", "path", "polygon", "circle", "tsvector",
             "tsquery", "jsonpath", "tid", "pg_lsn", "pg_snapshot", "txid_snapshot", "refcursor", "record", "int4range",
             "int8range", "numrange", "tsrange", "tstzrange", "daterange", "int4multirange", "int8multirange",
@@ -42,7 +42,7 @@ public final class TypeNames {
     private static final Set<String> OTHERS = Set.of("text", "oid", "interval", "json", "jsonb", "regclass", "regtype",
             "regproc",
             "regprocedure", "regnamespace", "regrole", "regoper", "regoperator", "regconfig", "xid", "int2vector",
-            "oidvector");
+            "oidvector", "uuid");
     private TypeNames() {}
 
     /** Returns whether a name before a string is a type. After the columns {@code name} and {@code path} the string is an alias. */

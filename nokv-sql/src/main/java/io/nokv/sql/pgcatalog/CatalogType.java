@@ -102,7 +102,7 @@ record CatalogType(long oid, String name, String sqlName, int size, char categor
         return switch (size) {
             case 1, 64, -2 -> "c";
             case 2 -> "s";
-            case 8, 16 -> "d";
+            case 8, 16 -> name.equals("uuid") ? "c" : "d";
             default -> "i";
         };
     }

@@ -51,6 +51,9 @@ final class FormatFunctions {
         for (Column.Type number : List.of(BIGINT, DECIMAL)) {
             table.addTotal("PG_SIZE_PRETTY", VARCHAR, List.of(number), v -> size(Values.decimal((Number) v[0])));
         }
+        // In the dialect nokv, an average is a DOUBLE.
+        table.add("PG_SIZE_PRETTY", Signature.of(VARCHAR, List.of(Column.Type.DOUBLE), Computed.strict("PG_SIZE_PRETTY",
+                v -> size(Casts.toDecimal(v[0])))).asTotal().asExtension());
         table.addTotal("PG_SIZE_BYTES", BIGINT, List.of(VARCHAR), v -> bytes((String) v[0]));
         table.add("FORMAT", (Rule) FormatFunctions::resolveFormat);
         table.add("PG_TYPEOF", (Rule) FormatFunctions::resolveTypeOf);

@@ -3,6 +3,8 @@ package io.nokv.sql.postgres;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.Infinity;
+import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.session.TextParameters;
 import io.nokv.sql.type.DataType;
 import java.time.Instant;
@@ -43,6 +45,10 @@ final class ParameterReader {
     /** Decodes a value. Times become objects of java.time, so that the engine can tell them from numbers. */
     private static Object binary(byte[] bytes, DataType type) {
         Object value = DataTypes.decode(type, bytes);
+        if (RelativeTimes.appliesTo(type.id())
+                && (value instanceof Long time ? Infinity.is(time) : Infinity.isDate((Integer) value))) {
+            return Infinity.text(((Number) value).longValue());
+        }
         return switch (type.id()) {
             case REAL -> ((Double) value).floatValue();
             case DATE -> LocalDate.ofEpochDay((Integer) value);

@@ -11,6 +11,7 @@ import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.ParameterValues;
+import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
@@ -24,10 +25,12 @@ import io.nokv.sql.session.Session;
 import io.nokv.sql.session.Statement;
 import io.nokv.sql.session.Transaction;
 import io.nokv.sql.setting.Settings;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -493,10 +496,14 @@ final class PostgresSession implements AutoCloseable {
         // A client may declare more parameters than the statement uses.
         values.subList(used, values.size()).clear();
         if (used > 0) {
-            Object[] converted = ParameterValues.bind(values, prepared.parameters(), transaction.settings().zone(),
-                    rowPool);
+            // A time such as 'today' is only checked here. The execution resolves it with the engine's clock.
+            ZoneId zone = transaction.settings().zone();
+            List<Object> absolute = RelativeTimes.resolve(values, prepared.parameters(), () -> 0, zone);
+            Object[] converted = ParameterValues.bind(absolute, prepared.parameters(), zone, rowPool);
             for (int i = 0; i < used; i++) {
-                values.set(i, converted[i]);
+                if (Objects.equals(absolute.get(i), values.get(i))) {
+                    values.set(i, converted[i]);
+                }
             }
         }
     }

@@ -9,6 +9,7 @@ import io.nokv.sql.setting.Settings;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -40,6 +41,8 @@ final class TransactionSettings implements SessionState {
     private boolean queried;
     /** Whether that query has fixed the level READ COMMITTED. */
     private boolean readCommitted;
+    /** Whether the client has been notified that the level which it requested last is ignored. */
+    private boolean notifiedOfIgnoredLevel;
     /** Whether the transaction has read two versions. */
     private volatile boolean advanced;
     /** Whether the transaction has reported REPEATABLE READ, so that it must not advance. */
@@ -112,6 +115,19 @@ final class TransactionSettings implements SessionState {
         if (!queried) {
             queried = true;
             readCommitted = settings.current.grantsReadCommitted();
+            // A startup option, a user's setting or a JDBC call has no statement of its own to carry the notice.
+            if (!notifiedOfIgnoredLevel) {
+                notifyIfIgnored(Settings.ISOLATION);
+            }
+        }
+    }
+
+    private void notifyIfIgnored(String name) {
+        if (settings.current.ignoresLevel(name)) {
+            notifiedOfIgnoredLevel = true;
+            notice("isolation level " + settings.current.get(name).toUpperCase(Locale.ROOT)
+                    + " is ignored, so the transaction reads one snapshot; start the server with --postgres-defaults,"
+                    + " or SET nokv.read_committed = on");
         }
     }
 
@@ -188,6 +204,9 @@ final class TransactionSettings implements SessionState {
         }
         settings = new Snapshot(next,
                 local || Settings.isMode(name) ? settings.afterCommit : settings.afterCommit.withValueOf(name, next));
+        if (name.equals(Settings.ISOLATION) || name.equals(Settings.DEFAULT_ISOLATION)) {
+            notifyIfIgnored(name);
+        }
     }
 
     /** A transaction can become read-only at any time. Other modes are fixed by its first query, and inside a subtransaction. */

@@ -183,6 +183,11 @@ public final class Settings {
         return !get(ISOLATION).equals(REPEATABLE_READ) && get(SettingRegistry.READ_COMMITTED).equals("on");
     }
 
+    /** Returns whether an isolation setting requests a weaker level, and the session ignores such requests. */
+    public boolean ignoresLevel(String name) {
+        return !get(name).equals(REPEATABLE_READ) && !get(SettingRegistry.READ_COMMITTED).equals("on");
+    }
+
     /** Returns whether the current transaction is read-only. */
     public boolean readOnly() {
         return readOnly;

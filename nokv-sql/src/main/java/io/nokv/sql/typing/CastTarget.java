@@ -6,6 +6,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Arithmetic;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
@@ -89,7 +90,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             case "TIMESTAMPTZ", "TIMESTAMP_TZ", "TIMESTAMP_WITH_LOCAL_TIME_ZONE" -> Column.Type.TIMESTAMP;
             case "TIMESTAMP" -> postgres ? Column.Type.LOCAL_TIMESTAMP : Column.Type.TIMESTAMP;
             case "DATE", "TIME", "INTERVAL", "JSON", "JSONB", "TEXT", "OID", "NAME", "REGCLASS", "REGTYPE", "REGPROC",
-                    "REGPROCEDURE", "REGNAMESPACE", "REGROLE", "INT2VECTOR", "OIDVECTOR" ->
+                    "REGPROCEDURE", "REGNAMESPACE", "REGROLE", "INT2VECTOR", "OIDVECTOR", "UUID" ->
                 Column.Type.valueOf(name);
             default -> throw spec instanceof SqlUserDefinedTypeNameSpec
                     ? SqlState.UNDEFINED_OBJECT.failure("type \"" + name.toLowerCase(Locale.ROOT) + "\" does not exist")
@@ -243,7 +244,10 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             case DECIMAL -> value -> Casts.fitDecimal(Values.decimal((Number) value), precision, scale);
             // PostgreSQL rounds away from its own epoch.
             case TIMESTAMP, LOCAL_TIMESTAMP -> rounds
-                    ? value -> round((Long) value - DateTimes.POSTGRES_EPOCH, 3 - precision) + DateTimes.POSTGRES_EPOCH
+                    ? value -> Infinity.is((Long) value)
+                            ? value
+                            : (Object) (round((Long) value - DateTimes.POSTGRES_EPOCH, 3 - precision)
+                                    + DateTimes.POSTGRES_EPOCH)
                     : null;
             case TIME -> rounds
                     ? value -> (int) round((Integer) value, 3 - precision)

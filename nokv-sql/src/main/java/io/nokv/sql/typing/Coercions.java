@@ -167,16 +167,17 @@ public final class Coercions {
                     (name, frame) -> frame.objectNames().oid(id.element(), (String) name, frame));
         }
         Casts.Cast cast = Casts.of(from, target, Dialect.of(types));
-        if (value instanceof RexLiteral literal && !Casts.usesZone(from, target)) {
+        boolean usesClock = Casts.usesClock(value, target);
+        if (value instanceof RexLiteral literal && !Casts.usesZone(from, target) && !usesClock) {
             RexNode converted = fold(rex, literal, cast, target);
             if (converted != null) {
                 return converted;
             }
         }
-        if (isSafeForCalcite(value, target) && !dropsPadding(rex, from, target)) {
+        if (!usesClock && isSafeForCalcite(value, target) && !dropsPadding(rex, from, target)) {
             return rex.makeAbstractCast(target, value, false);
         }
-        return rex.makeCall(target, new Computed("CAST", false, (call, operands) -> Casts
+        return rex.makeCall(target, new Computed("CAST", usesClock, (call, operands) -> Casts
                 .compile(call.getOperands().getFirst(), operands.getFirst(), target, Dialect.of(types))),
                 List.of(value));
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolatileCall extends SqlFunction implements SelfCompiled {
     private static final Set<String> FUNCTIONS = Set.of("RANDOM", "GEN_RANDOM_UUID", "SETSEED", "NEXTVAL", "CURRVAL",
-            "SETVAL",
+            "SETVAL", "CLOCK_TIMESTAMP", "ARRAY_SAMPLE", "ARRAY_SHUFFLE",
             "SET_CONFIG", "PG_SLEEP",
             "PG_CANCEL_BACKEND",
             "PG_TERMINATE_BACKEND");

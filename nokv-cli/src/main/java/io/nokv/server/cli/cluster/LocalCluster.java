@@ -78,12 +78,10 @@ final class LocalCluster {
         for (int number = count; number >= 1; number--) {
             Map<String, Object> config = new LinkedHashMap<>();
             config.put("data", folder(number).resolve("data").toString());
-            Map<String, Object> jdbcSection = ports(jdbc.get(number - 1), jdbcReads.get(number - 1));
-            jdbcSection.put("readCommitted", true);
-            config.put("jdbc", jdbcSection);
+            config.put("jdbc", ports(jdbc.get(number - 1), jdbcReads.get(number - 1)));
             config.put("grpc", ports(grpc.get(number - 1), grpcReads.get(number - 1)));
             Map<String, Object> postgresSection = ports(postgres.get(number - 1), postgresReads.get(number - 1));
-            postgresSection.put("dialect", "postgresql");
+            postgresSection.put("defaults", true);
             config.put("postgres", postgresSection);
             config.put("http", Map.of("port", http.get(number - 1)));
             config.put("cluster", Map.of("node", number, "members", members));

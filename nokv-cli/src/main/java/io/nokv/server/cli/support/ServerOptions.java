@@ -16,6 +16,10 @@ public final class ServerOptions {
             + "8432 is in use.")
     private Integer postgresPort;
 
+    @Option(names = "--postgres-defaults", description = "Applies the SQL settings of the Debian package and the Helm chart: the PostgreSQL port "
+            + "uses the dialect postgresql, and a request for READ COMMITTED takes effect on all ports.")
+    private boolean postgresDefaults;
+
     @Option(names = "--grpc-port", paramLabel = "PORT", description = "The gRPC port, or 0 for any free port. Default: 8090.")
     private Integer grpcPort;
 
@@ -64,6 +68,7 @@ public final class ServerOptions {
     public ConfigLayers over(ConfigLayers layers) {
         return layers.flag("--listen", "listen", listen).flag("--jdbc-port", "jdbc.port", jdbcPort)
                 .flag("--postgres-port", "postgres.port", postgresPort)
+                .flag("--postgres-defaults", "postgres.defaults", postgresDefaults ? true : null)
                 .flag("--grpc-port", "grpc.port", grpcPort).flag("--http-port", "http.port", httpPort)
                 .flag("--memory", "memoryBytes", memory).flag("--insecure", "insecure", insecure ? true : null)
                 .flag("--store", "store.url", store)

@@ -15,7 +15,6 @@ import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
-import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
@@ -259,7 +258,7 @@ final class ImplicitParents {
     }
 
     private NamespaceException nameTaken(long directory, FileName name) {
-        return Attempts.conflict(new CommitOutcome.AlreadyExists(Keys.dentry(m.mount, directory, name)), 1);
+        return Conflicts.of(m.changes, new CommitOutcome.AlreadyExists(Keys.dentry(m.mount, directory, name)));
     }
 
     /** Rewrites the events of the transaction as if it had used the committed directories from the start. Invalidates all marks. */

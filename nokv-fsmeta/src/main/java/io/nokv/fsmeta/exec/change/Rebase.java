@@ -75,7 +75,7 @@ public final class Rebase {
     private NamespaceException conflict(CommitOutcome failure) {
         long scope = changes.usage.exceededScope();
         return scope == 0
-                ? Attempts.conflict(failure, 1)
+                ? Conflicts.of(changes, failure)
                 : new NamespaceException(Reason.CONFLICT, "conflict with a concurrent change of the quota "
                         + QuotaScope.describe(scope) + ": its limit was lowered or its usage has grown, and the "
                         + "transaction no longer fits");
@@ -133,7 +133,7 @@ public final class Rebase {
             changed = advanceTo(newer);
         }
         if (changed != null) {
-            throw Attempts.conflict(new CommitOutcome.Conflict(changed), 1);
+            throw Conflicts.of(changes, new CommitOutcome.Conflict(changed));
         }
         changes.usage.advanced();
         changes.mounts().forEach(MountChanges::advanced);

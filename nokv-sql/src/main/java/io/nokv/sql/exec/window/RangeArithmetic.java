@@ -15,7 +15,7 @@ final class RangeArithmetic {
     /** Returns a value of the sort key in a form that can be compared with a result of {@link #shift}. */
     static Object comparable(Column.Type type, Object key) {
         return switch (type) {
-            case DATE -> (Integer) key * DateTimes.DAY_MILLIS;
+            case DATE -> DateTimes.midnight((Integer) key);
             case TIME -> (Integer) key * 1_000L;
             default -> key;
         };

@@ -2,12 +2,14 @@ package io.nokv.server.clients;
 
 import static io.nokv.server.clients.Protocol.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;
+import io.nokv.server.config.ConfigLayers;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.PostgresSection;
 import io.nokv.server.testing.LocalServer;
@@ -19,6 +21,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,24 @@ class PortDefaultsTest {
                 assertEquals("read committed", run(connection, "SHOW transaction_isolation"));
             }
         }
+    }
+
+    @Test
+    void theOptionChangesOnlyTheFieldsThatAreNotSet() {
+        NokvConfig plain = ConfigFile.layers(null, directory).config();
+        assertEquals("nokv", plain.postgres().effectiveDialect(plain.jdbc()));
+        assertFalse(plain.jdbc().readCommitted());
+
+        ConfigLayers layers = ConfigFile.layers(null, directory).flag("--postgres-defaults", "postgres.defaults", true);
+        NokvConfig packaged = ConfigFile.find(PACKAGED, directory);
+        assertEquals(packaged.jdbc(), layers.config().jdbc());
+        assertEquals(packaged.postgres(), layers.config().postgres());
+
+        layers.environment(Map.of("NOKV_JDBC_READ_COMMITTED", "false"));
+        assertFalse(layers.config().jdbc().readCommitted());
+        assertEquals(List.of("postgresql, derived from postgres.defaults"),
+                layers.show().stream().filter(field -> field.name().equals("postgres.dialect"))
+                        .map(field -> field.text() + ", " + field.origin()).toList());
     }
 
     @Test

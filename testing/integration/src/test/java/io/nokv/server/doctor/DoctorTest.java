@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.ConfigFile;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.doctor.Finding.Severity;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
@@ -58,6 +59,13 @@ class DoctorTest {
         found(Severity.PROBLEM, "70 ms", DiskCheck.sync(all(70_000_000), false));
         found(Severity.PROBLEM, "no disk is that fast", DiskCheck.sync(all(2_000), false));
         found(Severity.OK, "2 µs", DiskCheck.sync(all(2_000), true));
+    }
+
+    @Test
+    void aPlainServerIsPointedToTheOption() {
+        Finding finding = SqlDefaultsCheck.check(NokvConfig.defaults());
+        found(Severity.WARNING, "READ COMMITTED is ignored", finding);
+        assertTrue(finding.advice().contains("--postgres-defaults"), finding.toString());
     }
 
     @Test
@@ -169,13 +177,18 @@ class DoctorTest {
         assertTrue(before.get("data").endsWith(" does not exist yet and can be created"), before.toString());
         assertTrue(before.containsKey("sync") && before.containsKey("memory") && before.containsKey("clock"),
                 before.toString());
-        Path file = Files.writeString(directory.resolve("server.json"), config.formatted(0));
+        assertTrue(before.get("sql").startsWith("warning: the PostgreSQL port uses the dialect nokv, and a request"),
+                before.toString());
+        Path file = Files.writeString(directory.resolve("server.json"),
+                config.formatted("0}, \"postgres\": {\"defaults\": true"));
         try (LocalServer server = LocalServer.start(directory.resolve("data"),
                 ConfigFile.find(file, directory))) {
             Map<String, String> found = examine(config.formatted(server.httpAddress().split(":")[1]), -1);
             assertEquals("ok: running and ready at http://" + server.httpAddress(), found.get("server"),
                     found.toString());
             assertTrue(found.get("data").endsWith(" contains a database"), found.toString());
+            // The server has the option, although this command's configuration does not.
+            assertTrue(found.get("sql").startsWith("ok: "), found.toString());
         }
     }
 }

@@ -86,6 +86,7 @@ class HelmChartTest {
         for (String config : configs) {
             Path named = Files.writeString(directory.resolve("nokv.json"), config);
             assertEquals(List.of(), ConfigFile.layers(named, directory).problems());
+            assertTrue(ConfigFile.find(named, directory).postgres().defaults());
         }
     }
 

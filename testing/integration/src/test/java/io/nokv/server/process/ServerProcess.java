@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A {@code nokv} process that starts from the {@link ClassArchive}, with shortcuts to connect to it. */
 public final class ServerProcess extends ChildProcess {
@@ -32,9 +33,12 @@ public final class ServerProcess extends ChildProcess {
     }
 
     /** Starts a server on free ports, and waits until it is ready. */
-    public static ServerProcess server(Path data, Path log) throws IOException {
-        return ready(command(log, "server", "--data", data.toString(), "--jdbc-port", "0", "--grpc-port", "0",
-                "--http-port", "0", "--postgres-port", "0"));
+    public static ServerProcess server(Path data, Path log, String... options) throws IOException {
+        return ready(
+                command(log, Stream
+                        .concat(Stream.of("server", "--data", data.toString(), "--jdbc-port", "0", "--grpc-port", "0",
+                                "--http-port", "0", "--postgres-port", "0"), Stream.of(options))
+                        .toArray(String[]::new)));
     }
 
     /** Starts a server with a memory budget and the options that the launcher would give it, and waits until it is ready. */

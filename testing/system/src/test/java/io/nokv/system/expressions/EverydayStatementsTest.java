@@ -183,7 +183,7 @@ final class EverydayStatementsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"changes-in-with", "merge", "temporary-tables", "aggregates", "jobs"})
+    @ValueSource(strings = {"changes-in-with", "merge", "temporary-tables", "aggregates", "jobs", "values"})
     void statementsMeanWhatTheyMeanInPostgres(String script) throws IOException {
         List<String> differences = new ArrayList<>();
         try (InputStream in = getClass().getResourceAsStream("/everyday/" + script + ".sql")) {

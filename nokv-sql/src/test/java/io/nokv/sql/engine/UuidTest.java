@@ -1,0 +1,54 @@
+package io.nokv.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.api.SqlSession;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The type uuid inside the engine. {@code EverydayStatementsTest} compares its results with PostgreSQL's. */
+final class UuidTest {
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+
+    @AfterEach
+    void close() {
+        sql.close();
+    }
+
+    @Test
+    void spilledValuesKeepTheOrderOfTheirBytes() {
+        String rows = "SELECT md5(i::text)::uuid AS id, ARRAY[md5(i::text)::uuid] FROM generate_series(1, 20000) i";
+        NokvSqlEngine small = NokvSqlEngine.open(sql.fs.namespace(), sql.ports, 1 << 20, Long.MAX_VALUE, null);
+        try (SqlSession session = small.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, ""))) {
+            assertIterableEquals(sql.rows(rows + " ORDER BY md5(i::text)"), sql.rows(session, rows + " ORDER BY id"));
+            try (SqlResult abandoned = sql.run(session, rows + " ORDER BY id")) {
+                assertNotNull(abandoned.next());
+                assertTrue(small.scratch().usedBytes() > 0, "the sort did not spill");
+            }
+        } finally {
+            small.close();
+        }
+    }
+
+    @Test
+    void aRandomUuidIsTextInTheDialectNokvAndFitsAColumnInBoth() {
+        sql.update("CREATE TEMP TABLE u (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), v int)");
+        for (String dialect : List.of("nokv", "postgresql")) {
+            sql.update("SET nokv.dialect = " + dialect);
+            assertEquals(dialect.equals("nokv") ? "character varying" : "uuid",
+                    sql.value("SELECT pg_typeof(gen_random_uuid())::text"));
+            sql.update("INSERT INTO u (v) VALUES (1), (2)");
+            sql.update("INSERT INTO u VALUES (gen_random_uuid(), 3)");
+        }
+        assertEquals(6L, sql.value("SELECT count(DISTINCT id) FROM u WHERE substr(id::text, 15, 1) = '4'"));
+        assertEquals("23505", sql.state("INSERT INTO u SELECT upper(id::text)::uuid FROM u"));
+    }
+}
