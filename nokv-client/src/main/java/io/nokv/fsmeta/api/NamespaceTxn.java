@@ -23,6 +23,11 @@ public interface NamespaceTxn extends NamespaceView {
         return apply(create);
     }
 
+    @Override
+    default TableWriter tables(String mount) {
+        throw NamespaceException.notImplemented(this, "tables");
+    }
+
     /** A mark for {@link #rollbackTo}: undoes the changes since, for a statement that fails half-way. */
     int mark();
 

@@ -291,6 +291,11 @@ public interface NamespaceView extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "journals");
     }
 
+    /** Returns the permanent tables of a mount. The result is closed with this view. */
+    default TableReader tables(String mount) {
+        throw NamespaceException.notImplemented(this, "tables");
+    }
+
     /** A predicate over the entries that a path passes through. */
     interface PathFilter {
         boolean accepts(long parent, long inode);

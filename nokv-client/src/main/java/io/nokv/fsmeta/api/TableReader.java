@@ -1,0 +1,87 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permanent tables of one mount at the version of a {@link NamespaceView}, with a transaction's own writes. A key space is a map from keys to
+ * values, ordered by the unsigned bytes of the keys. The SQL layer encodes both. Safe for one thread at a time.
+ */
+public interface TableReader {
+    /** Returns the table with this name, or null. */
+    @Nullable
+    StoredTable find(String name);
+
+    /** Returns the table that has {@code name} among its {@link StoredTable#otherNames}, or null. */
+    @Nullable
+    StoredTable findByOtherName(String name);
+
+    /** Returns all tables, by name. */
+    List<StoredTable> list();
+
+    /** Returns the latest committed state of a table, whatever its name is now. Returns null if it was dropped or is not committed yet. */
+    @Nullable
+    StoredTable latest(StoredTable table);
+
+    /**
+     * Returns the caller's privileges on a table, as bits of {@link StoredTable}. They follow from the latest grants, also in a historical view. The
+     * other methods require only some privilege, because a write reads too. A statement checks its exact privileges with {@link #require}.
+     */
+    default int privileges(StoredTable table) {
+        return StoredTable.ALL | StoredTable.OWN;
+    }
+
+    /** Fails with NOT_PERMITTED unless the caller has all of {@code wanted}. */
+    default void require(StoredTable table, int wanted) {
+        int missing = wanted & ~privileges(table);
+        if (missing != 0) {
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    ((missing & StoredTable.OWN) != 0 ? "must be owner of table " : "permission denied for table ")
+                            + table.name());
+        }
+    }
+
+    /** Returns the value of a key, or null. */
+    byte @Nullable [] get(StoredTable table, long space, byte[] key);
+
+    /** Returns the value of each key, or null where it is absent. The keys may come in any order, and cost one request for each region. */
+    List<byte @Nullable []> multiGet(StoredTable table, long space, List<byte[]> keys);
+
+    /**
+     * Opens a scan of the keys from {@code from} (inclusive) to {@code to} (exclusive). It may show writes that the transaction makes meanwhile, so
+     * a statement that writes what it scans reads from a {@link NamespaceTxn#frozenView}.
+     *
+     * @param from null for the start of the key space
+     * @param to null for its end
+     */
+    Cursor scan(StoredTable table, long space, byte @Nullable [] from, byte @Nullable [] to, boolean reverse);
+
+    /** Returns the exact size of a table without reading its rows. */
+    Size size(StoredTable table);
+
+    /** Returns the bytes of all tables and their limit. */
+    Usage usage();
+
+    /** @param bytes of the keys and values, for each of the table's {@link StoredTable#spaces} */
+    record Size(long rows, List<Long> bytes) {
+        public long totalBytes() {
+            return bytes.stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    /** @param limitBytes 0 if there is no limit */
+    record Usage(long usedBytes, long limitBytes) {}
+
+    /** A pull iterator, which the caller closes. The arrays belong to the caller. */
+    interface Cursor extends AutoCloseable {
+        /** Steps to the next entry, or at first to the first. Returns false at the end. */
+        boolean next();
+
+        byte[] key();
+
+        byte[] value();
+
+        @Override
+        void close();
+    }
+}
