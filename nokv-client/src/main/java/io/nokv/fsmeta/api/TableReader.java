@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The permanent tables of one mount at the version of a {@link NamespaceView}, with a transaction's own writes. A key space is a map from keys to
- * values, ordered by the unsigned bytes of the keys. The SQL layer encodes both. Safe for one thread at a time.
+ * values, ordered by the unsigned bytes of the keys. The SQL layer encodes both. No key may be a prefix of another key in its space, because regions
+ * split at a key with one more byte. Safe for one thread at a time.
  */
 public interface TableReader {
     /** Returns the table with this name, or null. */
@@ -19,7 +20,7 @@ public interface TableReader {
     /** Returns all tables, by name. */
     List<StoredTable> list();
 
-    /** Returns the latest committed state of a table, whatever its name is now. Returns null if it was dropped or is not committed yet. */
+    /** Returns the latest committed state of a table under any name, or the transaction's own change of it. Returns null if it was dropped. */
     @Nullable
     StoredTable latest(StoredTable table);
 
@@ -58,6 +59,15 @@ public interface TableReader {
 
     /** Returns the exact size of a table without reading its rows. */
     Size size(StoredTable table);
+
+    /** Returns the first value of a sequence that no node has reserved. All values in the table's rows are below it. */
+    long reservedValues(StoredTable table, long sequence);
+
+    /**
+     * Returns the ids of the users and roles that may create tables, and perhaps {@link StoredTable#PUBLIC}. The result is the latest committed list,
+     * unless the transaction has changed it.
+     */
+    List<Long> creators();
 
     /** Returns the bytes of all tables and their limit. */
     Usage usage();

@@ -40,7 +40,7 @@ public interface TableWriter extends TableReader {
 
     /**
      * Replaces the table that has the id of {@code changed}, and returns it with its new version. New key spaces are empty, and new sequences start at
-     * 0. Those that it no longer lists are deleted in the background, so TRUNCATE and DROP INDEX take constant time.
+     * 0. Those that it no longer lists are deleted in the background, so TRUNCATE and DROP INDEX take constant time. The owner and the grants stay.
      *
      * @throws NamespaceException as {@link #create}
      */
@@ -89,6 +89,9 @@ public interface TableWriter extends TableReader {
      *         then runs its statement again after {@link NamespaceTxn#restartAt}, or fails
      */
     RowLockRequest.Outcome lockTable(StoredTable table, RowLockRequest.Mode mode, RowLockRequest.Policy policy);
+
+    /** Replaces the {@link #creators}. The commit fails with CONFLICT if another transaction has done so meanwhile. */
+    void setCreators(List<Long> creators);
 
     /** Sets the limit on the bytes of the mount's tables, or removes it with 0. A limit below the usage only prevents growth. */
     void setLimit(long bytes);

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.TableWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -115,6 +116,12 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     @Override
     public boolean hasChangedPath() {
         return all.hasChangedPath();
+    }
+
+    @Override
+    public TableWriter tables(String mount) {
+        rights.requireRead(mount);
+        return new GuardedTables(all.tables(mount), rights, mount);
     }
 
     @Override

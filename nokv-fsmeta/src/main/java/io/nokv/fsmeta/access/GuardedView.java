@@ -21,6 +21,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -87,6 +88,12 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public GuardedJournalView journals() {
         return new GuardedJournalView(all.journals(), rights, this::part);
+    }
+
+    @Override
+    public TableReader tables(String mount) {
+        Rights.requireRead(kept.user(), mount);
+        return new GuardedTableReader<>(all.tables(mount), rights, mount);
     }
 
     @Override

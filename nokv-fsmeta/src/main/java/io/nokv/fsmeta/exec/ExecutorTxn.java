@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
@@ -22,6 +23,8 @@ import io.nokv.fsmeta.exec.journal.TransactionClaims;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
+import io.nokv.fsmeta.exec.table.TableBudget;
+import io.nokv.fsmeta.exec.table.TableChanges;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
@@ -29,10 +32,12 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** A transaction held by the caller. */
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
-    private record Mark(ChangeSet.Mark changes, int locks, int paths, int claims) {}
+    private record Mark(ChangeSet.Mark changes, int locks, int paths, int claims, TableBudget.Mark tables) {}
 
     private static final int MARK_BYTES = 200;
     /** A lock has an entry in the transaction and one in the lock table. */
@@ -58,6 +63,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         }
     };
     private final Rebase rebase;
+    private final TableBudget tableBudget;
+    /** By mount. */
+    private final Map<String, TableWriter> tables = new TreeMap<>();
     private boolean prepared;
     /** Null until the first lock request. */
     private TransactionLocks locks;
@@ -77,6 +85,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         this.rowLocks = rowLocks;
         this.changes = changeSets.begin(txn);
         this.rebase = new Rebase(changes, () -> changes.limitMemory(savepoints));
+        this.tableBudget = new TableBudget(runner, txn);
         this.memory = new Reservation(changes.memoryPool(), ALLOWANCE_BYTES);
         changes.usage.setInteractive();
         chargeCache();
@@ -181,7 +190,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return call(() -> {
             reserve(1, 0);
             marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark(),
-                    claims == null ? 0 : claims.mark()));
+                    claims == null ? 0 : claims.mark(), tableBudget.mark()));
             return marks.size() - 1;
         });
     }
@@ -218,6 +227,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         }
         changes.rollbackTo(marks.get(mark).changes);
         changes.paths().rollbackTo(marks.get(mark).paths);
+        tableBudget.rollbackTo(marks.get(mark).tables);
         marks.subList(mark + 1, marks.size()).clear();
     }
 
@@ -258,26 +268,38 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
         return call(() -> {
-            if (locks == null) {
-                locks = rowLocks.begin(txn, session);
-            }
-            reserve(0, Math.min(request.wanted(), request.inodes().size()));
-            return locks.acquire(sources.mounts().number(txn, request.mount()), request);
+            return locksWithRoom(Math.min(request.wanted(), request.inodes().size()))
+                    .acquire(sources.mounts().number(txn, request.mount()), request);
         });
+    }
+
+    /** Returns the locks, after it has reserved the memory for so many more. */
+    private TransactionLocks locksWithRoom(int more) {
+        if (locks == null) {
+            locks = rowLocks.begin(txn, session);
+        }
+        reserve(0, more);
+        return locks;
+    }
+
+    @Override
+    public TableWriter tables(String mount) {
+        return call(() -> tables.computeIfAbsent(mount,
+                _ -> new TableChanges(
+                        new TableChanges.Context(changes, tableBudget, sources.tableCounters(),
+                                () -> changes.limitMemory(savepoints), this::locksWithRoom, this::requireOpen),
+                        sources.mounts().number(txn, mount), mount)));
     }
 
     @Override
     public List<JournalEntry> claimChanges(String mount, String consumer, int limit) {
         return call(() -> {
-            if (locks == null) {
-                locks = rowLocks.begin(txn, session);
-            }
             ChangeClaim.checkLimit(limit);
-            reserve(0, limit);
+            TransactionLocks held = locksWithRoom(limit);
             if (claims == null) {
                 claims = new TransactionClaims(sources.claims());
             }
-            List<JournalEntry> claimed = claims.claim(txn, locks, mount, consumer, limit);
+            List<JournalEntry> claimed = claims.claim(txn, held, mount, consumer, limit);
             changes.requireNotTooLarge();
             return claimed;
         });
@@ -389,6 +411,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                     if (!txn.isReadOnly()) {
                         beforeWrite.run();
                     }
+                    tableBudget.prepareCommit();
                     CommitOutcome outcome = changes.commit();
                     if (outcome instanceof CommitOutcome.Committed committed) {
                         changes.shared.counters.changes.increment();

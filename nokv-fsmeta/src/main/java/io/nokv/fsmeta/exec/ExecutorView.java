@@ -24,6 +24,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrPage;
@@ -50,6 +51,7 @@ import io.nokv.fsmeta.exec.read.TreeUsage;
 import io.nokv.fsmeta.exec.read.XattrScan;
 import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
+import io.nokv.fsmeta.exec.table.StoredTableReader;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.txn.History.Retention;
@@ -104,14 +106,24 @@ class ExecutorView implements NamespaceView {
 
     /** Runs {@code action} while open, with failures as the namespace reports them. */
     final <T> T call(Supplier<T> action) {
-        if (isClosed()) {
-            throw new NamespaceException(Reason.CLOSED, "cannot read from a NamespaceView that has been closed");
-        }
+        requireOpen();
         try {
             return action.get();
         } catch (NokvException e) {
             throw NamespaceException.of(e);
         }
+    }
+
+    final void requireOpen() {
+        if (isClosed()) {
+            throw new NamespaceException(Reason.CLOSED, "cannot read from a NamespaceView that has been closed");
+        }
+    }
+
+    @Override
+    public TableReader tables(String mount) {
+        return call(() -> new StoredTableReader(sources.runner(), view, sources.mounts().number(view, mount),
+                this::requireOpen));
     }
 
     NamespaceReads reads(String mount) {

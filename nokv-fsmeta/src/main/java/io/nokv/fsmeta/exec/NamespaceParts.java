@@ -53,6 +53,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
+import io.nokv.fsmeta.exec.table.TableCounters;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -153,7 +154,8 @@ final class NamespaceParts {
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, directories, ancestors, changeSets.liveSessions,
                 changeSets.horizons, totals,
                 new AtomicReference<>(columns),
-                ports.memory().prefetches(), journalReads, journals.claims());
+                ports.memory().prefetches(), journalReads, journals.claims(), runner,
+                new TableCounters(runner, attempts));
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.RegionScans;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.txn.Txn;
@@ -55,6 +56,11 @@ final class TablesView extends ExecutorView {
     @Override
     public List<Quota> quotas(String mount) {
         return whole.quotas(mount);
+    }
+
+    @Override
+    public TableReader tables(String mount) {
+        return whole.tables(mount);
     }
 
     @Override

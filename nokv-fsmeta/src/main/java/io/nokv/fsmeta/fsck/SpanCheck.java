@@ -137,7 +137,8 @@ final class SpanCheck {
             case RowKey.IndexBuild b -> indexes.build(b, value);
             case RowKey.IndexEntry e -> indexes.entry(e, value);
             case RowKey.ColumnIndexRow r -> columnIndexes.indexRow(r, key, value);
-            case RowKey.MountState _,RowKey.Fence _ -> {}
+            // TableCheck reads the rows of tables.
+            case RowKey.MountState _,RowKey.Fence _,RowKey.Table _ -> {}
             case RowKey.Counter _,RowKey.CounterList _,RowKey.Reservation _ ->
                 context.result.counters.add(new SpanResult.Row(key, value));
             case RowKey.Usage u -> requireOwner(u.scope(), key);

@@ -22,7 +22,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
         RowKey.Totals, RowKey.Journal,
         RowKey.Xattr, RowKey.Session, RowKey.OpenFile, RowKey.Locks, RowKey.Openings, RowKey.SessionFile, RowKey.Anchor,
         RowKey.JobLease, RowKey.SourceRow, RowKey.IndexBuild, RowKey.IndexEntry, RowKey.ColumnIndexRow,
-        RowKey.Reserved {
+        RowKey.Table, RowKey.Reserved {
     /** What is said of a key that cannot be read. */
     String UNKNOWN = "a row";
 
@@ -132,6 +132,9 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
     /** A row of an index on columns. {@link ColumnIndexRows} decodes the rest of its key. */
     record ColumnIndexRow(long mount, long index) implements RowKey {}
 
+    /** A row of the permanent tables. {@link TableKeys} names the parts, and the id is 0 for a part without one. */
+    record Table(long mount, int part, long id) implements RowKey {}
+
     /** A row of a kind that this version reserves and does not write. */
     record Reserved(long mount, long group, RowKind kind) implements RowKey {}
 
@@ -176,6 +179,12 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case ExactSnapshots _ -> "the setting for new snapshots";
                 case Restore _ -> "the record of a restore";
                 case View _ -> "a stored view";
+                case Table t -> switch (t.part) {
+                    case TableKeys.DATA -> "a row of a table";
+                    case TableKeys.SIZE -> "a table or its definition";
+                    case TableKeys.USAGE -> "the bytes of the mount's tables";
+                    default -> "the definition of a table";
+                };
                 case Dentry d -> "an entry of directory " + d.parent;
                 case LinkName l -> "a name of inode " + l.inode;
                 case Inode i -> "inode " + i.inode;
@@ -328,6 +337,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 in.rest();
                 yield new ColumnIndexRow(mount, index);
             }
+            case TABLE, TABLE_DATA -> TableKeys.read(mount, kind, in);
             case CONTENT, EXTENT, BLOB, UPLOAD, DROP, PINNED_BLOB, RELEASED_BLOB, HOLD, HORIZON, BLOB_OWNER ->
                 ContentKey.read(mount, group, kind, in);
             case SESSION -> {

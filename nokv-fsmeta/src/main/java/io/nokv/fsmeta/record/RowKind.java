@@ -11,7 +11,8 @@ public enum RowKind {
     DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y'),
     RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v'), BLOB('b'), CONTENT('c'), DROP('d'),
     HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), TOTALS('t'), UPLOAD('u'), COLUMN_INDEX('y'),
-    BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'), DRAFT('f');
+    BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'), DRAFT('f'),
+    TABLE('a'), TABLE_DATA('z');
 
     private final int letter;
 
@@ -71,6 +72,8 @@ public enum RowKind {
             case 't' -> TOTALS;
             case 'u' -> UPLOAD;
             case 'y' -> COLUMN_INDEX;
+            case 'a' -> TABLE;
+            case 'z' -> TABLE_DATA;
             default -> null;
         };
     }

@@ -53,6 +53,8 @@
  *   the groups with counters of a scope    0    Z   scope               {@link io.nokv.fsmeta.record.CounterListRecord}
  *   an inode in an index of attributes     0    Y   index value inode   empty body ({@link io.nokv.fsmeta.record.IndexedValue})
  *   a row of an index on columns           0    y   index ...           {@link io.nokv.fsmeta.record.ColumnIndexRows}
+ *   the catalog of permanent tables        0    a   part ...            {@link io.nokv.fsmeta.record.TableKeys}
+ *   their rows, indexes and sequences      0    z   id ...              {@link io.nokv.fsmeta.record.TableKeys}
  *   how far an index is built              0    B   index               {@link io.nokv.fsmeta.record.IndexRecord}
  *
  * mount n, group g &gt; 0: one directory and the inodes numbered in it (the root's group is 1)

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RefreshedRows;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The move of a client's transaction, with its buffered changes, to a later version. The server cannot run such a transaction again, so the move
  * resolves the conflicts on rows that the client has not asked to change: the mount's settings ({@link SettingsDependencies}), the allowances of
- * quotas, missing parent directories ({@link ImplicitParents}), and {@linkplain RefreshedRows refreshed access times}.
+ * quotas, the bytes of tables, missing parent directories ({@link ImplicitParents}), and {@linkplain RefreshedRows refreshed access times}.
  * Any other conflict fails the transaction. Not thread-safe.
  */
 public final class Rebase {
@@ -100,6 +101,7 @@ public final class Rebase {
         }
         RowKey row = RowKey.parse(key);
         return row instanceof RowKey.MountState || row instanceof RowKey.Counter || row instanceof RowKey.CounterList
+                || (row instanceof RowKey.Table table && table.part() == TableKeys.USAGE)
                 || ((row instanceof RowKey.Dentry || row instanceof RowKey.Inode) && RefreshedRows
                         .isOnlyRefreshedSince(txn.version(), key, changes.shared.runner.latest().getVersioned(key)))
                 || changes.mounts().stream().anyMatch(m -> m.mount == row.mount() && m.parents.mayCollideOn(row));

@@ -15,9 +15,19 @@ final class LockIds {
         return mount | (pair ? KEY_PAIR : SINGLE_KEY);
     }
 
-    /** Returns the space of the locks on the changes of consumers. As with advisory locks, no change of a file waits for them. */
+    /** Returns the space of the locks on the changes of consumers, on tables and on their keys. As with advisory locks, no change of a file waits for them. */
     static long claimSpace(long mount) {
         return mount | CLAIM;
+    }
+
+    /** Returns the number of the lock on a stored key. A collision only makes a transaction wait needlessly. All nodes must compute the same. */
+    static long ofKey(byte[] key) {
+        long hash = 0;
+        for (byte b : key) {
+            hash = (hash ^ (b & 0xFF) ^ 0x100) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 29;
+        }
+        return hash >>> 2;
     }
 
     static boolean isClaim(long space) {

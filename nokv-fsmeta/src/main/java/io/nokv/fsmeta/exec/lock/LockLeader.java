@@ -98,7 +98,7 @@ final class LockLeader implements LockService {
             if (!LockIds.isAdvisory(request.mount())) {
                 announce(current);
             }
-        } else if (!current.inUse && !inheritsLocks(current, grace > 0)) {
+        } else if (!LockIds.isClaim(request.mount()) && !current.inUse && !inheritsLocks(current, grace > 0)) {
             return List.of();
         }
         if (grace <= 0) {

@@ -22,11 +22,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The row locks of one transaction. It is used by the thread of the transaction, and read by the renewal of leases. */
 public final class TransactionLocks implements Leaseholder {
+    /** The number of locks that make up the lock of a table. */
+    public static final int TABLE_SHARDS = 32;
+
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record LockedRow(byte[] key, long readVersion) {}
 
@@ -56,11 +62,55 @@ public final class TransactionLocks implements Leaseholder {
 
     /** See {@link io.nokv.fsmeta.api.NamespaceTxn#lockRows}. */
     public List<Outcome> acquire(long mount, RowLockRequest request) {
+        return acquire(new LockService.Request(owner, txn.version(), mount, request.inodes(), request.mode(),
+                request.policy(), request.wanted()), (granted, _) -> findChanged(granted));
+    }
+
+    /** Locks the stored keys of a table; see {@link io.nokv.fsmeta.api.TableWriter#lockKeys}. */
+    public List<Outcome> acquireKeys(long mount, List<byte[]> keys, Mode mode, Policy policy, int wanted) {
+        return acquire(
+                new LockService.Request(owner, txn.version(), LockIds.claimSpace(mount),
+                        keys.stream().map(LockIds::ofKey).toList(), mode, policy, wanted),
+                (granted, positions) -> findChangedKeys(granted, positions.stream().map(keys::get).toList()));
+    }
+
+    /**
+     * Locks a table. A writer locks one of its shards, and any other mode locks them all. The lock table has no queue, so with a single lock,
+     * overlapping writers could keep a change of the definition waiting for ever.
+     *
+     * @param key identifies the table
+     * @param hasChanged runs once the lock is complete
+     */
+    public Outcome acquireTable(long mount, byte[] key, Mode mode, Policy policy, BooleanSupplier hasChanged) {
         requireNotLost();
+        long space = LockIds.claimSpace(mount);
+        long first = LockIds.ofKey(key);
+        List<Long> missing = (mode == Mode.WRITE
+                ? LongStream.of((owner >>> 1) % TABLE_SHARDS)
+                : LongStream.range(0, TABLE_SHARDS)).mapToObj(shard -> first + shard)
+                .filter(id -> !held.contains(new Lock(space, id, mode))).toList();
+        if (missing.isEmpty()) {
+            return Outcome.LOCKED;
+        }
+        while (!missing.isEmpty()) {
+            List<Outcome> outcomes = acquire(new LockService.Request(owner, txn.version(), space, missing, mode,
+                    policy == Policy.SKIP ? Policy.NOWAIT : policy, missing.size()), (_, _) -> List.of());
+            if (outcomes.getLast() != Outcome.LOCKED) {
+                return outcomes.getLast();
+            }
+            missing = missing.subList(outcomes.size(), missing.size());
+        }
+        return hasChanged.getAsBoolean() ? Outcome.CHANGED : Outcome.LOCKED;
+    }
+
+    /** @param changed receives the granted locks and their positions in the request, and returns the indexes of those whose rows have changed */
+    private List<Outcome> acquire(LockService.Request request,
+            BiFunction<List<Lock>, List<Integer>, List<Integer>> changed) {
+        requireNotLost();
+        long mount = request.mount();
         boolean wasRegistered = registered;
         registered = true;
-        List<Outcome> outcomes = new ArrayList<>(locks.acquire(new LockService.Request(owner, txn.version(), mount,
-                request.inodes(), request.mode(), request.policy(), request.wanted())));
+        List<Outcome> outcomes = new ArrayList<>(locks.acquire(request));
         if (outcomes.isEmpty()) {
             registered = wasRegistered;
             return Collections.nCopies(request.inodes().size(), Outcome.LOCKED);
@@ -78,7 +128,7 @@ public final class TransactionLocks implements Leaseholder {
         }
         if (!all.isEmpty() && (request.mode() != Mode.WRITE || request.policy() == Policy.WAIT)) {
             List<Lock> skipped = new ArrayList<>();
-            for (int i : findChanged(all)) {
+            for (int i : changed.apply(all, granted)) {
                 outcomes.set(granted.get(i), Outcome.CHANGED);
                 if (request.policy() == Policy.SKIP && added.contains(all.get(i))) {
                     skipped.add(all.get(i));
@@ -156,6 +206,29 @@ public final class TransactionLocks implements Leaseholder {
                 changed.add(i);
             } else if (granted.get(i).mode() != Mode.WRITE) {
                 lockedRows.putIfAbsent(granted.get(i), new LockedRow(keys.get(i), txn.version()));
+            }
+        }
+        return changed;
+    }
+
+    /** Works like {@link #findChanged} for the keys of a table, which need not exist. */
+    private List<Integer> findChangedKeys(List<Lock> granted, List<byte[]> keys) {
+        List<byte[]> rows = txn.multiGet(keys);
+        View latest = runner.latest();
+        List<View.Versioned> now = latest.version() <= txn.version() ? null : latest.multiGetVersioned(keys);
+        List<Integer> changed = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Lock lock = granted.get(i);
+            if (lock.mode() != Mode.WRITE) {
+                guarded.put(lock, keys.get(i));
+            }
+            if (txn.written(keys.get(i)) != null) {
+                continue;
+            }
+            if (now != null && (now.get(i) == null ? rows.get(i) != null : now.get(i).version() > txn.version())) {
+                changed.add(i);
+            } else if (lock.mode() != Mode.WRITE && rows.get(i) != null) {
+                lockedRows.putIfAbsent(lock, new LockedRow(keys.get(i), txn.version()));
             }
         }
         return changed;

@@ -12,7 +12,9 @@ import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.ViewRecord;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.record.RowKey;
 import java.nio.charset.StandardCharsets;
@@ -139,10 +141,22 @@ public final class ViewTable implements StoredViews {
         return user.id();
     }
 
+    /** Views and permanent tables share their names. */
+    private void requireNoTable(Txn txn, long mount, String name) {
+        if (runner.pendingUpgrade(5) == null) {
+            byte[] key = TableKeys.name(mount, name);
+            txn.check(key);
+            if (txn.get(key) != null) {
+                throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
+            }
+        }
+    }
+
     private void write(String mount, String name, Function<NamespaceReads, StoredView> next) {
         changing.pass(() -> attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, mount);
             mounts.admit(txn, reads.mount, mount);
+            requireNoTable(txn, reads.mount, name);
             txn.addsData();
             byte[] row = ViewRecord.encode(next.apply(reads));
             if (row.length > StoredView.MAX_BYTES) {

@@ -45,6 +45,8 @@ public enum Topic {
     FIXED_SNAPSHOTS(33, false),
     /** A new or changed snapshot schedule. */
     SNAPSHOT_SCHEDULES(24, true),
+    /** Key spaces or sequences that a table no longer lists. */
+    DROPPED_TABLES(44, true),
     /** A new draft. */
     DRAFTS(37, true),
     /** The versions of a mount whose blobs are kept. */

@@ -45,7 +45,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
- * Gives back the space of removed trees and purged mounts in the background. What was long enough in the trash leaves it whole, in one step; then its entries
+ * Gives back the space of removed trees, dropped tables and purged mounts in the background. What was long enough in the trash leaves it whole, in one step; then its entries
  * go, those below a directory before it, in small transactions with pauses between them. Where it is stands in the rows alone: the next
  * leader of the mount continues. In a cluster, the leaders of the regions delete the entries; see {@link SpreadReclaim}. Thread-safe.
  */
@@ -93,7 +93,7 @@ public final class Reclaimer {
         this.leases = leases;
         this.changeSets = changeSets;
         this.isRestoring = isRestoring;
-        this.worker = led.worker("trash", this::pass, Topic.TRASH, Topic.SETTINGS);
+        this.worker = led.worker("trash", this::pass, Topic.TRASH, Topic.SETTINGS, Topic.DROPPED_TABLES);
         RegionCalls calls = runner.regionCalls();
         this.regions = calls == null ? null : calls.reclaiming();
         if (regions != null) {
@@ -164,6 +164,13 @@ public final class Reclaimer {
         } else if (settings.state() == Mount.State.ACTIVE) {
             due = expire(mount);
             due = Math.min(due, reclaim(mount, Inodes.RECLAIMED));
+        }
+        TableReclaim tables = new TableReclaim(runner, ports, attempts, mount.mount(), REST,
+                () -> worker.shouldStop(mount));
+        if (settings.purged()) {
+            tables.deleteAll();
+        } else {
+            tables.deleteDropped();
         }
         return due == NEVER ? BackgroundRounds.NEVER : Math.min(due, MOST_MILLIS) * NANOS_PER_MILLI;
     }

@@ -1,0 +1,103 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.api.User;
+import java.util.List;
+
+/** The tables of a mount as one user changes them. Not thread-safe. */
+final class GuardedTables extends GuardedTableReader<TableWriter> implements TableWriter {
+    private static final int CHANGE = StoredTable.INSERT | StoredTable.UPDATE | StoredTable.DELETE;
+
+    GuardedTables(TableWriter all, Rights rights, String mount) {
+        super(all, rights, mount);
+    }
+
+    private void requireCreate() {
+        if (!rights.isUnrestricted() && creators().isEmpty()) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "permission denied to create a table in mount " + mount
+                    + "; ask a superuser for GRANT CREATE ON MOUNT, or create a temporary table");
+        }
+    }
+
+    @Override
+    public long newId() {
+        return all.newId();
+    }
+
+    @Override
+    public StoredTable create(StoredTable table) {
+        requireCreate();
+        User user = rights.user();
+        return all.create(table.withAccess(user == null ? Principals.NO_ID : user.id(), table.grants()));
+    }
+
+    @Override
+    public StoredTable alter(StoredTable changed) {
+        require(changed, StoredTable.OWN);
+        return all.alter(changed);
+    }
+
+    @Override
+    public StoredTable truncate(StoredTable changed) {
+        require(changed, StoredTable.TRUNCATE);
+        return all.truncate(changed);
+    }
+
+    @Override
+    public StoredTable setAccess(StoredTable table, long owner, List<StoredTable.Access> grants) {
+        require(table, StoredTable.OWN);
+        StoredTable latest = all.latest(table);
+        if ((latest == null || latest.owner() != owner) && !rights.isAmong(List.of(owner))) {
+            rights.requireAdministrator("give a table to another user, or to a role without being its member");
+        }
+        return all.setAccess(table, owner, grants);
+    }
+
+    @Override
+    public void drop(StoredTable table) {
+        require(table, StoredTable.OWN);
+        all.drop(table);
+    }
+
+    @Override
+    public void write(StoredTable table, long space, List<Write> writes) {
+        requireAny(table, CHANGE);
+        all.write(table, space, writes);
+    }
+
+    @Override
+    public long[] nextValues(StoredTable table, long sequence, int count) {
+        requireAny(table, StoredTable.INSERT | StoredTable.UPDATE);
+        return all.nextValues(table, sequence, count);
+    }
+
+    @Override
+    public List<RowLockRequest.Outcome> lockKeys(StoredTable table, long space, List<byte[]> keys,
+            RowLockRequest.Mode mode, RowLockRequest.Policy policy, int wanted) {
+        requireAny(table, CHANGE);
+        return all.lockKeys(table, space, keys, mode, policy, wanted);
+    }
+
+    @Override
+    public RowLockRequest.Outcome lockTable(StoredTable table, RowLockRequest.Mode mode, RowLockRequest.Policy policy) {
+        requireAny(table, mode == RowLockRequest.Mode.WRITE ? CHANGE : StoredTable.TRUNCATE);
+        return all.lockTable(table, mode, policy);
+    }
+
+    @Override
+    public void setCreators(List<Long> creators) {
+        rights.requireAdministrator("grant or revoke the privilege to create tables");
+        all.setCreators(creators);
+    }
+
+    @Override
+    public void setLimit(long bytes) {
+        rights.requireAdministrator("limit the bytes of a mount's tables");
+        all.setLimit(bytes);
+    }
+}

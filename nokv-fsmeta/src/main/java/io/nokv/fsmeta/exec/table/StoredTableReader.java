@@ -1,0 +1,253 @@
+package io.nokv.fsmeta.exec.table;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.record.NumberRecord;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.TableCreators;
+import io.nokv.fsmeta.record.TableKeys;
+import io.nokv.fsmeta.record.TableRecord;
+import io.nokv.fsmeta.record.TableSize;
+import io.nokv.fsmeta.record.TableUsage;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of one mount, read from the rows of a view. Safe for one thread at a time. */
+public class StoredTableReader implements TableReader {
+    final TxnRunner runner;
+    final long mount;
+    private final View view;
+    private final Runnable requireOpen;
+
+    /** @param requireOpen throws once the view is closed */
+    public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen) {
+        this.runner = runner;
+        this.view = view;
+        this.mount = mount;
+        this.requireOpen = requireOpen;
+    }
+
+    /** Runs {@code action} while the view is open, and translates the failures of the store. */
+    final <T extends @Nullable Object> T call(Supplier<T> action) {
+        requireOpen.run();
+        try {
+            return action.get();
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
+    }
+
+    static boolean isValidName(String name) {
+        return !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= StoredTable.MAX_NAME_BYTES;
+    }
+
+    private static @Nullable TableRecord record(View at, byte[] key) {
+        byte[] row = at.get(key);
+        return row == null ? null : NamespaceReads.decoded(key, row, TableRecord::decode);
+    }
+
+    private @Nullable StoredTable named(View at, String name) {
+        return isValidName(name) && record(at, TableKeys.name(mount, name)) instanceof TableRecord.Whole(var table)
+                ? table
+                : null;
+    }
+
+    private @Nullable StoredTable linked(View at, byte[] key) {
+        return record(at, key) instanceof TableRecord.Link(String name) ? named(at, name) : null;
+    }
+
+    /** Returns the table with the id of {@code table} as {@code at} shows it, or null. */
+    final @Nullable StoredTable sameTable(View at, StoredTable table) {
+        StoredTable found = named(at, table.name());
+        return found != null && found.id() == table.id() ? found : linked(at, TableKeys.byId(mount, table.id()));
+    }
+
+    @Override
+    public final @Nullable StoredTable find(String name) {
+        return call(() -> named(view, name));
+    }
+
+    @Override
+    public final @Nullable StoredTable findByOtherName(String name) {
+        return call(() -> isValidName(name) ? linked(view, TableKeys.name(mount, name)) : null);
+    }
+
+    @Override
+    public final List<StoredTable> list() {
+        return call(() -> {
+            List<StoredTable> tables = new ArrayList<>();
+            PrefixScan.forEach(view, TableKeys.part(mount, TableKeys.NAME), (key, row) -> {
+                if (NamespaceReads.decoded(key, row, TableRecord::decode) instanceof TableRecord.Whole(var table)) {
+                    tables.add(table);
+                }
+            });
+            return tables;
+        });
+    }
+
+    @Override
+    public final @Nullable StoredTable latest(StoredTable table) {
+        return call(() -> sameTable(newest(TableKeys.byId(mount, table.id())), table));
+    }
+
+    @Override
+    public final List<Long> creators() {
+        return call(() -> {
+            byte[] key = TableKeys.part(mount, TableKeys.CREATORS);
+            byte[] row = newest(key).get(key);
+            return row == null ? List.of() : NamespaceReads.decoded(key, row, TableCreators::decode);
+        });
+    }
+
+    /** Returns the view with the newest state of a key: this transaction if it has written the key, and otherwise the latest version. */
+    private View newest(byte[] key) {
+        if (view instanceof Txn txn && txn.written(key) != null) {
+            return view;
+        }
+        View latest = runner.latest();
+        return latest.version() >= view.version() ? latest : runner.ordered();
+    }
+
+    /** Returns the prefix of the keys of one of the table's key spaces. */
+    final byte[] prefix(StoredTable table, long space) {
+        if (!table.spaces().contains(space)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "table " + table.name() + " has no key space " + space);
+        }
+        return TableKeys.data(mount, space);
+    }
+
+    /** Returns the key of one of the table's sequences. */
+    final byte[] sequenceKey(StoredTable table, long sequence) {
+        if (!table.sequences().contains(sequence)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "table " + table.name() + " has no sequence " + sequence);
+        }
+        return TableKeys.data(mount, sequence);
+    }
+
+    final List<byte[]> storedKeys(StoredTable table, long space, List<byte[]> keys) {
+        byte[] prefix = prefix(table, space);
+        List<byte[]> stored = new ArrayList<>(keys.size());
+        keys.forEach(key -> stored.add(Bytes.concat(prefix, key)));
+        return stored;
+    }
+
+    @Override
+    public final byte @Nullable [] get(StoredTable table, long space, byte[] key) {
+        return call(() -> view.get(Bytes.concat(prefix(table, space), key)));
+    }
+
+    @Override
+    public final List<byte @Nullable []> multiGet(StoredTable table, long space, List<byte[]> keys) {
+        return call(() -> view.multiGet(storedKeys(table, space, keys)));
+    }
+
+    @Override
+    public final Cursor scan(StoredTable table, long space, byte @Nullable [] from, byte @Nullable [] to,
+            boolean reverse) {
+        return call(() -> {
+            byte[] prefix = prefix(table, space);
+            byte[] start = from == null ? prefix : Bytes.concat(prefix, from);
+            byte[] end = to == null ? Bytes.prefixEnd(prefix) : Bytes.concat(prefix, to);
+            return new Scan(view.scan(start, Bytes.ORDER.compare(start, end) < 0 ? end : start, reverse),
+                    prefix.length);
+        });
+    }
+
+    @Override
+    public final Size size(StoredTable table) {
+        return call(() -> {
+            byte[] key = TableKeys.size(mount, table.id(), table.version());
+            byte[] row = view.get(key);
+            if (row == null) {
+                throw changed(table);
+            }
+            return NamespaceReads.decoded(key, row, value -> TableSize.decode(value, table.spaces().size()));
+        });
+    }
+
+    @Override
+    public final long reservedValues(StoredTable table, long sequence) {
+        return call(() -> {
+            byte[] row = view.get(sequenceKey(table, sequence));
+            if (row == null) {
+                throw changed(table);
+            }
+            return NumberRecord.decode(row, RowKind.TABLE_DATA);
+        });
+    }
+
+    static NamespaceException changed(StoredTable table) {
+        return new NamespaceException(Reason.CONFLICT,
+                "conflict with a concurrent change or removal of table " + table.name());
+    }
+
+    @Override
+    public Usage usage() {
+        return call(() -> shown(usageAt(view, mount)));
+    }
+
+    static Usage shown(TableUsage usage) {
+        return new Usage(usage.used(), usage.limit() == TableUsage.UNLIMITED ? 0 : usage.limit());
+    }
+
+    static TableUsage usageAt(View at, long mount) {
+        byte[] key = TableKeys.part(mount, TableKeys.USAGE);
+        byte[] row = at.get(key);
+        return row == null ? TableUsage.EMPTY : NamespaceReads.decoded(key, row, TableUsage::decode);
+    }
+
+    private final class Scan implements Cursor {
+        private final View.Rows rows;
+        private final int prefixBytes;
+
+        Scan(View.Rows rows, int prefixBytes) {
+            this.rows = rows;
+            this.prefixBytes = prefixBytes;
+        }
+
+        @Override
+        public boolean next() {
+            requireOpen.run();
+            try {
+                return rows.next();
+            } catch (NokvException e) {
+                throw NamespaceException.of(e);
+            }
+        }
+
+        @Override
+        public byte[] key() {
+            byte[] key = rows.key();
+            return Arrays.copyOfRange(key, prefixBytes, key.length);
+        }
+
+        @Override
+        public byte[] value() {
+            try {
+                return rows.value();
+            } catch (NokvException e) {
+                throw NamespaceException.of(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            rows.close();
+        }
+    }
+}

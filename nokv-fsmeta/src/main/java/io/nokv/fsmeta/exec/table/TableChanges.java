@@ -1,0 +1,360 @@
+package io.nokv.fsmeta.exec.table;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.exec.change.ChangeSet;
+import io.nokv.fsmeta.exec.lock.TransactionLocks;
+import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MarkerRecord;
+import io.nokv.fsmeta.record.NumberRecord;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.TableCreators;
+import io.nokv.fsmeta.record.TableKeys;
+import io.nokv.fsmeta.record.TableRecord;
+import io.nokv.fsmeta.record.TableSize;
+import io.nokv.fsmeta.record.TableUsage;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of one mount's tables in a client's transaction. Not thread-safe. */
+public final class TableChanges extends StoredTableReader implements TableWriter {
+    /** One reservation covers the ids of a usual CREATE TABLE with its indexes. */
+    private static final int ID_BLOCK = 16;
+    /** The memory of the transaction is checked after this many bytes of writes. */
+    private static final int CHECK_BYTES = 16 << 10;
+    private static final int WRITE_OVERHEAD_BYTES = 200;
+
+    /**
+     * The parts of the transaction that tables use.
+     *
+     * @param limitMemory spills the transaction if it is large
+     * @param locks returns the locks of the transaction, after it has reserved the memory for so many more
+     */
+    public record Context(ChangeSet changes, TableBudget budget, TableCounters counters, Runnable limitMemory,
+            IntFunction<TransactionLocks> locks, Runnable requireOpen) {}
+
+    private final Context context;
+    private final Txn txn;
+    private final String mountName;
+    private long nextId;
+    private long endId;
+
+    public TableChanges(Context context, long mount, String mountName) {
+        super(context.changes.shared.runner, context.changes.txn, mount, context.requireOpen);
+        this.context = context;
+        this.txn = context.changes.txn;
+        this.mountName = mountName;
+    }
+
+    /** Checks that the mount accepts changes, and makes the commit depend on that. */
+    private void admit() {
+        if (runner.isReadOnly()) {
+            throw new NamespaceException(Reason.READ_ONLY,
+                    "cannot change a table on this read-only port; connect to the main SQL port of a node");
+        }
+        context.changes.on(mountName);
+    }
+
+    private void change(Runnable action) {
+        call(() -> {
+            admit();
+            action.run();
+            limitMemory();
+            return null;
+        });
+    }
+
+    private void limitMemory() {
+        context.limitMemory.run();
+        context.changes.requireNotTooLarge();
+    }
+
+    @Override
+    public long newId() {
+        return call(() -> {
+            if (nextId == endId) {
+                admit();
+                nextId = context.counters.reserveIds(mount, ID_BLOCK);
+                endId = nextId + ID_BLOCK;
+            }
+            return nextId++;
+        });
+    }
+
+    @Override
+    public StoredTable create(StoredTable table) {
+        StoredTable created = table.withVersion(newId());
+        change(() -> {
+            requireRoomForTable();
+            replace(null, created);
+        });
+        return created;
+    }
+
+    private void requireRoomForTable() {
+        byte[] prefix = TableKeys.part(mount, TableKeys.BY_ID);
+        try (View.Rows rows = txn.scan(prefix, Bytes.prefixEnd(prefix), false)) {
+            for (int count = 1; rows.next(); count++) {
+                if (count >= StoredTable.MAX_PER_MOUNT) {
+                    throw new NamespaceException(Reason.TOO_LARGE,
+                            "a mount may have at most " + StoredTable.MAX_PER_MOUNT + " tables");
+                }
+            }
+        }
+    }
+
+    private StoredTable current(StoredTable table) {
+        StoredTable current = call(() -> sameTable(txn, table));
+        if (current == null) {
+            throw changed(table);
+        }
+        return current;
+    }
+
+    @Override
+    public StoredTable alter(StoredTable changed) {
+        StoredTable old = current(changed);
+        StoredTable altered = changed.withVersion(newId()).withAccess(old.owner(), old.grants());
+        change(() -> replace(old, altered));
+        return altered;
+    }
+
+    @Override
+    public StoredTable setAccess(StoredTable table, long owner, List<StoredTable.Access> grants) {
+        StoredTable granted = current(table).withAccess(owner, grants);
+        change(() -> putRecord(granted));
+        return granted;
+    }
+
+    @Override
+    public void drop(StoredTable table) {
+        StoredTable old = current(table);
+        change(() -> replace(old, null));
+    }
+
+    /** Writes the catalog rows of a creation, an alteration or a removal. */
+    private void replace(@Nullable StoredTable old, @Nullable StoredTable next) {
+        List<String> oldNames = names(old);
+        List<Long> oldIds = ids(old);
+        Size size = old == null ? new Size(0, List.of()) : size(old);
+        long keptBytes = 0;
+        if (next != null) {
+            validate(next, oldNames);
+            List<Long> bytes = new ArrayList<>();
+            for (long space : next.spaces()) {
+                int position = old == null ? -1 : old.spaces().indexOf(space);
+                bytes.add(position < 0 ? 0 : size.bytes().get(position));
+            }
+            Size kept = new Size(old != null && old.rowSpace() == next.rowSpace() ? size.rows() : 0, bytes);
+            keptBytes = kept.totalBytes();
+            txn.insert(TableKeys.size(mount, next.id(), next.version()), TableSize.encode(kept));
+            next.sequences().stream().filter(id -> !oldIds.contains(id))
+                    .forEach(id -> txn.insert(TableKeys.data(mount, id), NumberRecord.encode(RowKind.TABLE_DATA, 0)));
+            next.otherNames().forEach(
+                    name -> txn.put(TableKeys.name(mount, name), new TableRecord.Link(next.name()).encode()));
+            putRecord(next);
+        }
+        if (old == null) {
+            txn.addsData();
+            return;
+        }
+        // The deletion conflicts with the table's concurrent writers, whichever commits first.
+        txn.delete(TableKeys.size(mount, old.id(), old.version()));
+        if (next == null) {
+            txn.delete(TableKeys.byId(mount, old.id()));
+        }
+        List<String> keptNames = names(next);
+        oldNames.stream().filter(name -> !keptNames.contains(name))
+                .forEach(name -> txn.delete(TableKeys.name(mount, name)));
+        List<Long> keptIds = ids(next);
+        for (long id : oldIds) {
+            if (!keptIds.contains(id)) {
+                txn.put(TableKeys.dropped(mount, id), MarkerRecord.encode(RowKind.TABLE));
+                Topic.DROPPED_TABLES.announce(txn, mount);
+            }
+        }
+        context.budget.grow(mount, keptBytes - size.totalBytes());
+    }
+
+    private static List<String> names(@Nullable StoredTable table) {
+        return table == null ? List.of() : Stream.concat(Stream.of(table.name()), table.otherNames().stream()).toList();
+    }
+
+    private static List<Long> ids(@Nullable StoredTable table) {
+        return table == null ? List.of() : Stream.concat(table.spaces().stream(), table.sequences().stream()).toList();
+    }
+
+    private void validate(StoredTable table, List<String> ownNames) {
+        if (table.spaces().size() > StoredTable.MAX_SPACES) {
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "a table may have at most " + (StoredTable.MAX_SPACES - 1) + " indexes besides its primary key");
+        }
+        List<Long> ids = ids(table);
+        if (table.spaces().isEmpty() || Set.copyOf(ids).size() < ids.size() || Collections.min(ids) <= 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "table " + table.name() + " needs a key space, and distinct positive ids; it has " + ids);
+        }
+        Set<String> seen = new HashSet<>();
+        for (String name : names(table)) {
+            if (!isValidName(name)) {
+                throw new NamespaceException(Reason.INVALID_NAME,
+                        "the name of a table or index must be 1 to " + StoredTable.MAX_NAME_BYTES + " bytes long");
+            }
+            if (!seen.add(name) || !(ownNames.contains(name) || claim(name))) {
+                throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
+            }
+        }
+    }
+
+    /** Returns whether a name is free, and makes the commit fail if a view takes it meanwhile. */
+    private boolean claim(String name) {
+        byte[] view = Keys.view(mount, name);
+        txn.check(view);
+        return txn.get(view) == null && txn.get(TableKeys.name(mount, name)) == null;
+    }
+
+    private void putRecord(StoredTable table) {
+        byte[] row = new TableRecord.Whole(table).encode();
+        if (row.length > StoredTable.MAX_DEFINITION_BYTES) {
+            throw new NamespaceException(Reason.TOO_LARGE, "the definition and the grants of table " + table.name()
+                    + " take " + row.length + " bytes; the limit is " + StoredTable.MAX_DEFINITION_BYTES + " bytes");
+        }
+        txn.put(TableKeys.name(mount, table.name()), row);
+        txn.put(TableKeys.byId(mount, table.id()), new TableRecord.Link(table.name()).encode());
+    }
+
+    @Override
+    public void write(StoredTable table, long space, List<Write> writes) {
+        if (!writes.isEmpty()) {
+            change(() -> apply(table, space, writes));
+        }
+    }
+
+    private void apply(StoredTable table, long space, List<Write> writes) {
+        byte[] prefix = prefix(table, space);
+        long entries = 0;
+        long growth = 0;
+        long unchecked = 0;
+        for (Write write : writes) {
+            byte[] key = Bytes.concat(prefix, write.key());
+            byte[] before = write.before();
+            byte[] after = write.after();
+            if (before != null) {
+                entries--;
+                growth -= write.key().length + before.length;
+            }
+            if (after == null) {
+                txn.delete(key);
+            } else {
+                requireSize(table, "a key", write.key().length, MAX_KEY_BYTES);
+                requireSize(table, "a row", after.length, MAX_VALUE_BYTES);
+                entries++;
+                growth += write.key().length + after.length;
+                unchecked += after.length;
+                txn.addsData();
+                if (before == null) {
+                    txn.insert(key, after);
+                } else {
+                    txn.put(key, after);
+                }
+            }
+            unchecked += key.length + WRITE_OVERHEAD_BYTES;
+            if (unchecked >= CHECK_BYTES) {
+                limitMemory();
+                unchecked = 0;
+            }
+        }
+        // Even a delta of 0 is needed, because it makes the commit depend on this version of the table.
+        txn.add(TableKeys.size(mount, table.id(), table.version()),
+                TableSize.added(table.spaces().indexOf(space), entries, growth));
+        context.budget.grow(mount, growth);
+    }
+
+    private static void requireSize(StoredTable table, String what, int bytes, int limit) {
+        if (bytes > limit) {
+            throw new NamespaceException(Reason.TOO_LARGE, what + " of table " + table.name() + " takes " + bytes
+                    + " bytes; the limit is " + limit + " bytes");
+        }
+    }
+
+    @Override
+    public long[] nextValues(StoredTable table, long sequence, int count) {
+        return call(() -> {
+            admit();
+            byte[] key = sequenceKey(table, sequence);
+            if (txn.written(key) == null) {
+                return context.counters.next(mount, table, sequence, count);
+            }
+            // No other transaction sees a sequence that this one has created.
+            long first = TableCounters.advance(txn, key, table, count);
+            limitMemory();
+            return LongStream.range(first, first + count).toArray();
+        });
+    }
+
+    @Override
+    public List<Outcome> lockKeys(StoredTable table, long space, List<byte[]> keys, Mode mode, Policy policy,
+            int wanted) {
+        return call(() -> context.locks.apply(Math.min(wanted, keys.size())).acquireKeys(mount,
+                storedKeys(table, space, keys), mode, policy, wanted));
+    }
+
+    @Override
+    public Outcome lockTable(StoredTable table, Mode mode, Policy policy) {
+        byte[] size = TableKeys.size(mount, table.id(), table.version());
+        byte[] byId = TableKeys.byId(mount, table.id());
+        return call(() -> context.locks.apply(mode == Mode.WRITE ? 1 : TransactionLocks.TABLE_SHARDS).acquireTable(mount,
+                byId, mode, policy, () -> {
+                    View latest = runner.latest();
+                    if (latest.version() <= txn.version() || txn.written(size) != null) {
+                        return false;
+                    }
+                    List<View.Versioned> now = latest.multiGetVersioned(List.of(size, byId));
+                    return now.contains(null) || (mode != Mode.WRITE
+                            && now.stream().anyMatch(row -> row.version() > txn.version()));
+                }));
+    }
+
+    @Override
+    public Usage usage() {
+        return call(() -> shown(context.budget.usage(mount)));
+    }
+
+    @Override
+    public void setCreators(List<Long> creators) {
+        change(() -> {
+            runner.requireFormat(5, "the privilege to create tables");
+            txn.put(TableKeys.part(mount, TableKeys.CREATORS), TableCreators.encode(creators));
+        });
+    }
+
+    @Override
+    public void setLimit(long bytes) {
+        if (bytes < 0 || bytes >= TableUsage.UNLIMITED) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the limit on the bytes of tables must be between 1 and "
+                    + (TableUsage.UNLIMITED - 1) + ", or 0 for none, not " + bytes);
+        }
+        change(() -> {
+            runner.requireFormat(5, "a limit on the bytes of tables");
+            // The commit writes the limit. Until then, this check marks the transaction as one that writes.
+            txn.check(Keys.mount(mount));
+            context.budget.setLimit(mount, bytes == 0 ? TableUsage.UNLIMITED : bytes);
+        });
+    }
+}

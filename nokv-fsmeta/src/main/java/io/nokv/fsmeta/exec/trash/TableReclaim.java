@@ -1,0 +1,80 @@
+package io.nokv.fsmeta.exec.trash;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.TableKeys;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deletion of the key spaces and sequences that no table lists any longer. It deletes a marker after the rows that the marker names, so the work
+ * resumes after a crash. Earlier versions keep the rows for as long as a snapshot needs them.
+ *
+ * @param rest the length of the pause after each transaction, as a multiple of the time worked
+ */
+record TableReclaim(TxnRunner runner, Ports ports, Attempts attempts, long mount, int rest,
+        BooleanSupplier shouldStop) {
+    private static final int BATCH_KEYS = 2_048;
+    private static final int BATCH_BYTES = 256 << 10;
+
+    void deleteDropped() {
+        byte[] markers = TableKeys.part(mount, TableKeys.DROPPED);
+        byte[] marker = PrefixScan.firstKey(runner.latest(), markers);
+        while (marker != null && delete(TableKeys.data(mount, ((RowKey.Table) RowKey.parse(marker)).id()))
+                && delete(marker)) {
+            marker = PrefixScan.firstKey(runner.latest(), markers);
+        }
+    }
+
+    /** Deletes all tables of a purged mount. The catalog is first, so that no table appears with only some of its rows. */
+    void deleteAll() {
+        for (byte[] prefix : List.of(TableKeys.catalogPrefix(mount), TableKeys.dataPrefix(mount))) {
+            if (PrefixScan.firstKey(runner.latest(), prefix) != null && !delete(prefix)) {
+                return;
+            }
+        }
+    }
+
+    /** Deletes the rows with a prefix. Returns false if it had to stop early. */
+    private boolean delete(byte[] prefix) {
+        byte[] end = Bytes.prefixEnd(prefix);
+        byte[] next = prefix;
+        while (next != null) {
+            if (shouldStop.getAsBoolean()) {
+                return false;
+            }
+            long began = ports.clock().monotonicNanos();
+            byte[] from = next;
+            ports.scheduler().makeWay();
+            next = attempts.run(txn -> deleteBatch(txn, from, end)).value();
+            ports.scheduler().pause(rest * (ports.clock().monotonicNanos() - began));
+        }
+        return true;
+    }
+
+    /** Returns the first key that it has left, or null. */
+    private static byte @Nullable [] deleteBatch(Txn txn, byte[] from, byte[] to) {
+        List<byte[]> keys = new ArrayList<>();
+        byte[] left = null;
+        try (View.Rows rows = txn.scan(from, to, false)) {
+            for (int bytes = 0; left == null && rows.next();) {
+                if (keys.size() == BATCH_KEYS || bytes > BATCH_BYTES) {
+                    left = rows.key();
+                } else {
+                    keys.add(rows.key());
+                    bytes += keys.getLast().length;
+                }
+            }
+        }
+        keys.forEach(txn::delete);
+        return left;
+    }
+}

@@ -1,0 +1,88 @@
+package io.nokv.fsmeta.record;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The keys of permanent tables, all in group 0 of their mount. The data has the last kind letter, so that a large table does not separate the other rows
+ * of the group from each other.
+ *
+ * <pre>
+ * kind rest                  value
+ *  a   0                     the next free id, as a {@link NumberRecord}
+ *  a   1                     {@link TableUsage}
+ *  a   2 name 00             {@link TableRecord}
+ *  a   3 table               a {@link TableRecord.Link} to the table's name
+ *  a   4 table version       {@link TableSize}
+ *  a   5 id                  empty body: a key space or sequence that waits for its deletion
+ *  a   6                     {@link TableCreators}
+ *  z   space key             a row or an index entry as the SQL layer encodes it, without a header
+ *  z   sequence              the first value that is not reserved, as a {@link NumberRecord}
+ * </pre>
+ */
+public final class TableKeys {
+    public static final int IDS = 0;
+    public static final int USAGE = 1;
+    public static final int NAME = 2;
+    public static final int BY_ID = 3;
+    public static final int SIZE = 4;
+    public static final int DROPPED = 5;
+    public static final int CREATORS = 6;
+    /** The part of a {@link RowKey.Table} for the rows of kind z. */
+    public static final int DATA = -1;
+
+    private TableKeys() {}
+
+    private static ByteWriter start(long mount, int part) {
+        return Keys.start(mount, Keys.MOUNT_GROUP, RowKind.TABLE).u8(part);
+    }
+
+    public static byte[] catalogPrefix(long mount) {
+        return Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.TABLE);
+    }
+
+    public static byte[] dataPrefix(long mount) {
+        return Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.TABLE_DATA);
+    }
+
+    /** Returns the prefix of one part. For {@link #IDS}, {@link #USAGE} and {@link #CREATORS} it is the whole key. */
+    public static byte[] part(long mount, int part) {
+        return start(mount, part).toBytes();
+    }
+
+    /** The terminator keeps a region boundary, which ends with a slash, from being the key of another name. */
+    public static byte[] name(long mount, String name) {
+        return start(mount, NAME).raw(name.getBytes(StandardCharsets.UTF_8)).u8(0).toBytes();
+    }
+
+    public static byte[] byId(long mount, long table) {
+        return start(mount, BY_ID).orderedUnsigned(table).toBytes();
+    }
+
+    public static byte[] size(long mount, long table, long version) {
+        return start(mount, SIZE).orderedUnsigned(table).orderedUnsigned(version).toBytes();
+    }
+
+    public static byte[] dropped(long mount, long id) {
+        return start(mount, DROPPED).orderedUnsigned(id).toBytes();
+    }
+
+    /** Returns the prefix of a key space, or the key of a sequence. */
+    public static byte[] data(long mount, long id) {
+        return Keys.start(mount, Keys.MOUNT_GROUP, RowKind.TABLE_DATA).orderedUnsigned(id).toBytes();
+    }
+
+    /** Reads the rest of a key behind its kind letter. */
+    static RowKey.Table read(long mount, RowKind kind, ByteReader in) {
+        int part = kind == RowKind.TABLE_DATA ? DATA : in.u8();
+        if (part > CREATORS) {
+            throw new NokvException(FailureCode.CORRUPTION, "unknown part " + part + " of the catalog of tables");
+        }
+        long id = part == DATA || part == BY_ID || part == SIZE || part == DROPPED ? in.orderedUnsigned() : 0;
+        in.rest();
+        return new RowKey.Table(mount, part, id);
+    }
+}
