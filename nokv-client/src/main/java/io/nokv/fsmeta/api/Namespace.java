@@ -586,6 +586,16 @@ public interface Namespace extends AutoCloseable {
     }
 
     /**
+     * Runs one step of the restore of a mount's permanent tables. It requires a superuser.
+     *
+     * @return the users and roles that the step names and this database lacks. The step leaves their privileges out
+     * @throws NamespaceException ALREADY_EXISTS if the mount has or had tables, or if a view has the name of a table
+     */
+    default List<String> restoreTables(String mount, TableRestore step) {
+        throw NamespaceException.notImplemented(this, "restoreTables");
+    }
+
+    /**
      * Checks the consistency of all mounts at the latest version, while others change them. It repairs nothing.
      *
      * @param findings receives each inconsistency

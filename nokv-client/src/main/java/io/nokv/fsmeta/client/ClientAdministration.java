@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WireChecks;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
+import io.nokv.fsmeta.grpc.wire.WireTables;
 import io.nokv.fsmeta.grpc.wire.WireUsage;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
@@ -142,6 +144,11 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
     @Override
     default ClusterCopy copyCluster() {
         return new RemoteClusterCopy(connection().streams());
+    }
+
+    @Override
+    default List<String> restoreTables(String mount, TableRestore step) {
+        return List.copyOf(connection().call(Rpc.RESTORE_TABLES, WireTables.request(mount, step)).getUnknownUsersList());
     }
 
     @Override

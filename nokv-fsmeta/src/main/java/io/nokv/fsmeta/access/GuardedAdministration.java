@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -117,6 +118,12 @@ interface GuardedAdministration extends GuardedCalls {
     @Override
     default ClusterCopy copyCluster() {
         return guard().administer("copy the database").copyCluster();
+    }
+
+    @Override
+    default List<String> restoreTables(String mount, TableRestore step) {
+        rights().requireRead(mount);
+        return guard().administer("restore tables").restoreTables(mount, step);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -17,6 +18,7 @@ import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.index.MountIndexes;
 import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.mount.ViewTable;
+import io.nokv.fsmeta.exec.table.TableRestores;
 import io.nokv.fsmeta.fsck.Fsck;
 import java.util.List;
 import java.util.function.Consumer;
@@ -128,7 +130,13 @@ interface ExecutorAdministration extends ExecutorCalls {
     }
 
     @Override
+    default List<String> restoreTables(String mount, TableRestore step) {
+        return gate().change(() -> new TableRestores(parts().runner, parts().attempts, parts().mounts, parts().users)
+                .apply(mount, step));
+    }
+
+    @Override
     default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
-        return gate().call(() -> Fsck.checkOnline(parts().runner, findings, progress));
+        return gate().call(() -> Fsck.checkOnline(parts().runner, parts().tableCodec, findings, progress));
     }
 }

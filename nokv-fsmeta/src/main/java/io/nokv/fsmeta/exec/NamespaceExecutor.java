@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.journal.JournalService;
@@ -170,6 +171,11 @@ public final class NamespaceExecutor
     /** Delivers all commits up to the latest version to the open watches. */
     void awaitWatches() {
         parts.feed.catchUp();
+    }
+
+    /** Sets how {@link #checkDatabase} decodes the rows of tables. */
+    public void checkTablesWith(TableCodec codec) {
+        parts.tableCodec = codec;
     }
 
     /** Sets how {@link #copyDatabase} copies the files of the store. */

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.LockWaits;
@@ -108,6 +109,8 @@ final class NamespaceParts {
     final FileLocks fileLocks;
     final MountIndexes indexes;
     final UsageCheck usageCheck;
+    /** Null until the server has provided the encoding of tables. */
+    volatile @Nullable TableCodec tableCodec;
 
     NamespaceParts(TxnRunner runner, Ports given, ExecutorOptions options) {
         this.runner = runner;

@@ -59,6 +59,8 @@ public record Finding(Kind kind, String mount, long inode, FileName name, String
         /** A quota without its directory, a usage or grant without its quota, or another number of quotas than the mount's row says. */
         QUOTA,
         /** A number in use that could be given out again. */
-        NUMBER_ABOVE_FENCE
+        NUMBER_ABOVE_FENCE,
+        /** A permanent table whose catalog rows disagree, or whose restore is unfinished. */
+        TABLE
     }
 }

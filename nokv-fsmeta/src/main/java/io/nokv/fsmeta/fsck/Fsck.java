@@ -5,6 +5,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.ScramVerifier;
+import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.exec.read.GroupFence;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.read.Restores;
@@ -44,6 +45,8 @@ public final class Fsck {
 
     /** The store of the view, whose change log completes the subtree totals; null if they are not compared. */
     private final @Nullable TxnRunner runner;
+    /** Null if the rows and indexes of tables are not decoded. */
+    private final @Nullable TableCodec tables;
     private final View view;
     private final MountCheck.Spans spans;
     private final Consumer<Finding> findings;
@@ -55,9 +58,10 @@ public final class Fsck {
     private long bytes;
     private long findingCount;
 
-    private Fsck(@Nullable TxnRunner runner, View view, MountCheck.Spans spans, Consumer<Finding> findings,
+    private Fsck(@Nullable TxnRunner runner, @Nullable TableCodec tables, View view, MountCheck.Spans spans, Consumer<Finding> findings,
             LongConsumer progress) {
         this.runner = runner;
+        this.tables = tables;
         this.view = view;
         this.spans = spans;
         this.findings = findings;
@@ -69,6 +73,11 @@ public final class Fsck {
         return check(runner, view, SpanCheck.MAX_ROWS, findings, _ -> {});
     }
 
+    /** Also decodes the rows of tables, and compares their indexes with them. */
+    public static FsckReport check(TxnRunner runner, TableCodec tables, View view, Consumer<Finding> findings) {
+        return check(runner, tables, view, SpanCheck.MAX_ROWS, findings, _ -> {});
+    }
+
     /** Checks everything but the subtree totals, which need the change log. */
     public static FsckReport check(View view, Consumer<Finding> findings) {
         return check(null, view, SpanCheck.MAX_ROWS, findings, _ -> {});
@@ -77,7 +86,12 @@ public final class Fsck {
     /** Checks spans of at most {@code maxRows} here, or has the regions of a cluster check them. */
     static FsckReport check(@Nullable TxnRunner runner, View view, int maxRows, Consumer<Finding> findings,
             LongConsumer progress) {
-        Fsck fsck = new Fsck(runner, view, (mount, from, to, results) -> {
+        return check(runner, null, view, maxRows, findings, progress);
+    }
+
+    private static FsckReport check(@Nullable TxnRunner runner, @Nullable TableCodec tables, View view, int maxRows,
+            Consumer<Finding> findings, LongConsumer progress) {
+        Fsck fsck = new Fsck(runner, tables, view, (mount, from, to, results) -> {
             RemoteReads remote = view.remote();
             if (remote == null) {
                 checkHere(view, mount, new Span(from, to), maxRows, results);
@@ -120,11 +134,11 @@ public final class Fsck {
     }
 
     /** Checks the latest version and holds it meanwhile. See {@link io.nokv.fsmeta.api.Namespace#checkDatabase}. */
-    public static DatabaseCheck checkOnline(TxnRunner runner, Consumer<DatabaseCheck.Finding> findings,
+    public static DatabaseCheck checkOnline(TxnRunner runner, @Nullable TableCodec tables, Consumer<DatabaseCheck.Finding> findings,
             LongConsumer progress) {
         long version = runner.readVersion();
         try (History.Retention _ = runner.history().retain(version, "check of the database")) {
-            FsckReport report = check(runner, runner.viewAt(version), SpanCheck.MAX_ROWS,
+            FsckReport report = check(runner, tables, runner.viewAt(version), SpanCheck.MAX_ROWS,
                     found -> findings.accept(new DatabaseCheck.Finding(found.kind().name().toLowerCase(Locale.ROOT),
                             found.mount(), found.inode(), found.name(), found.detail())),
                     progress);
@@ -156,6 +170,10 @@ public final class Fsck {
         inodes += span.inodes;
         entries += span.entries;
         bytes += span.bytes;
+        reportProgress();
+    }
+
+    void reportProgress() {
         progress.accept(directories);
     }
 
@@ -267,7 +285,7 @@ public final class Fsck {
             long groupFence = fence(GroupFence.isMoved(view, mount.mount)
                     ? Keys.movedGroupFence(mount.mount)
                     : Keys.groupFence(mount.mount), mount.name);
-            new MountCheck(this, view, mount.name, mount.mount, record, groupFence).run(spans, runner);
+            new MountCheck(this, view, mount.name, mount.mount, record, groupFence).run(spans, runner, tables);
         } catch (NokvException e) {
             damaged(mount.name, key, e);
         }

@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.fsck.Finding.Kind;
 import io.nokv.fsmeta.record.GrantRecord;
 import io.nokv.fsmeta.record.Keys;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -64,12 +66,20 @@ final class MountCheck {
         }
     }
 
-    /** @param runner null to skip the comparison of the subtree totals */
-    void run(Spans spans, @Nullable TxnRunner runner) {
+    /**
+     * Runs the check.
+     *
+     * @param runner null to skip the comparison of the subtree totals
+     * @param tables null to skip the checks of tables that need their encoding
+     */
+    void run(Spans spans, @Nullable TxnRunner runner, @Nullable TableCodec tables) {
         long mount = context.mount.number();
-        for (byte[] prefix : List.of(Keys.groupPrefix(Keys.SYSTEM_MOUNT, mount), Keys.mountPrefix(mount))) {
-            spans.check(context.mount, prefix, Bytes.prefixEnd(prefix), this::add);
-        }
+        byte[] settings = Keys.groupPrefix(Keys.SYSTEM_MOUNT, mount);
+        spans.check(context.mount, settings, Bytes.prefixEnd(settings), this::add);
+        spans.check(context.mount, Keys.mountPrefix(mount), TableKeys.dataPrefix(mount), this::add);
+        spans.check(context.mount, Bytes.prefixEnd(TableKeys.dataPrefix(mount)),
+                Bytes.prefixEnd(Keys.mountPrefix(mount)), this::add);
+        new TableCheck(context, tables, fsck::reportProgress).run();
         DirectoryCheck directories = new DirectoryCheck(context);
         sharedGroups.forEach(directories::add);
         directories.finish();

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireSources;
+import io.nokv.fsmeta.grpc.wire.WireTables;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.AuthorityInfo;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
@@ -38,6 +39,8 @@ import io.nokv.proto.fsmeta.v1.QuotaInfo;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
 import io.nokv.proto.fsmeta.v1.ResolveVersionRequest;
 import io.nokv.proto.fsmeta.v1.ResolveVersionResponse;
+import io.nokv.proto.fsmeta.v1.RestoreTablesRequest;
+import io.nokv.proto.fsmeta.v1.RestoreTablesResponse;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
 import io.nokv.proto.fsmeta.v1.RetireSnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
@@ -63,6 +66,7 @@ final class AdminCalls {
         binder.bind(Rpc.PURGE_MOUNT, this::purgeMount);
         binder.bind(Rpc.CHANGE_AUTHORITY, this::changeAuthority);
         binder.bind(Rpc.LIST_AUTHORITIES, this::authorities);
+        binder.bind(Rpc.RESTORE_TABLES, this::restoreTables);
         binder.bind(Rpc.CHANGE_SOURCE, this::changeSource);
         binder.bind(Rpc.LIST_SOURCES, this::sources);
         binder.bind(Rpc.GET_MOUNT, this::mount);
@@ -89,6 +93,11 @@ final class AdminCalls {
 
     MountInfo retireMount(RetireMountRequest q) {
         return WireValues.mount(namespace.retireMount(WireRequests.mount(q.getName())));
+    }
+
+    RestoreTablesResponse restoreTables(RestoreTablesRequest q) {
+        return RestoreTablesResponse.newBuilder()
+                .addAllUnknownUsers(namespace.restoreTables(WireRequests.mount(q.getMount()), WireTables.step(q))).build();
     }
 
     MountInfo purgeMount(PurgeMountRequest q) {

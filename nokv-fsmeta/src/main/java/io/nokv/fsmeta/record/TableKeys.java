@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
  *  a   4 table version       {@link TableSize}
  *  a   5 id                  empty body: a key space or sequence that waits for its deletion
  *  a   6                     {@link TableCreators}
+ *  a   7                     an unfinished restore: the end of its ids, as a {@link NumberRecord}
  *  z   space key             a row or an index entry as the SQL layer encodes it, without a header
  *  z   sequence              the first value that is not reserved, as a {@link NumberRecord}
  * </pre>
@@ -31,6 +32,7 @@ public final class TableKeys {
     public static final int SIZE = 4;
     public static final int DROPPED = 5;
     public static final int CREATORS = 6;
+    public static final int RESTORE = 7;
     /** The part of a {@link RowKey.Table} for the rows of kind z. */
     public static final int DATA = -1;
 
@@ -48,7 +50,7 @@ public final class TableKeys {
         return Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.TABLE_DATA);
     }
 
-    /** Returns the prefix of one part. For {@link #IDS}, {@link #USAGE} and {@link #CREATORS} it is the whole key. */
+    /** Returns the prefix of one part. For a part with one row, it is the whole key. */
     public static byte[] part(long mount, int part) {
         return start(mount, part).toBytes();
     }
@@ -78,7 +80,7 @@ public final class TableKeys {
     /** Reads the rest of a key behind its kind letter. */
     static RowKey.Table read(long mount, RowKind kind, ByteReader in) {
         int part = kind == RowKind.TABLE_DATA ? DATA : in.u8();
-        if (part > CREATORS) {
+        if (part > RESTORE) {
             throw new NokvException(FailureCode.CORRUPTION, "unknown part " + part + " of the catalog of tables");
         }
         long id = part == DATA || part == BY_ID || part == SIZE || part == DROPPED ? in.orderedUnsigned() : 0;

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.sql.api.Topology;
@@ -89,6 +90,13 @@ public enum TableFunction {
             "Sets the blob store and the location prefixes of a mount", true,
             StorageColumns.NAMES.stream().map(Parameter::text).toList(), List.of(StorageColumns.NAMES),
             StorageColumns.NAMES.subList(1, StorageColumns.NAMES.size()), StorageColumns.ALL),
+    /** Source rows: {@link TableUsageRow}. */
+    TABLE_USAGE("TABLE_USAGE([mount])", "Returns the bytes of a mount's permanent tables and their limit", false,
+            List.of(Parameter.text("mount")), List.of(List.of("mount")), List.of("mount"), tableUsageColumns()),
+    /** Source rows: {@link TableUsageRow}. */
+    SET_TABLE_LIMIT("SET_TABLE_LIMIT(mount, limit_bytes)", "Limits the bytes of a mount's permanent tables", true,
+            List.of(Parameter.text("mount"), Parameter.number("limit_bytes")), List.of(List.of("mount", "limit_bytes")),
+            List.of(), tableUsageColumns()),
     /** Source rows: {@link DuRow}. */
     DU("DU(path [, depth] [, snapshot => version])",
             "Returns the number of files, directories and bytes in a directory tree, and in each"
@@ -450,6 +458,14 @@ public enum TableFunction {
                         (_, s) -> ((SnapshotSchedule) s).problem()));
     }
 
+    private static List<TableColumn> tableUsageColumns() {
+        return List.of(text("mount", EntryColumns.MOUNT_LENGTH, "Mount name", (_, s) -> ((TableUsageRow) s).mount()),
+                bigint("used_bytes", "Bytes of the rows and index entries of all its tables",
+                        (_, s) -> ((TableUsageRow) s).usage().usedBytes()),
+                bigint("limit_bytes", "Limit on these bytes; 0 for none",
+                        (_, s) -> ((TableUsageRow) s).usage().limitBytes()));
+    }
+
     private static List<TableColumn> snapshotColumns() {
         return NamespaceTable.SNAPSHOTS.columns().subList(0, 3);
     }
@@ -485,6 +501,8 @@ public enum TableFunction {
 
     /** @param role through which the user has the grant, or null; @param grant null for a user or role without */
     public record UserRow(User user, String role, Grant grant) {}
+
+    public record TableUsageRow(String mount, TableReader.Usage usage) {}
 
     public record AccessKeyRow(String user, String id, long createdAtMillis) {}
 

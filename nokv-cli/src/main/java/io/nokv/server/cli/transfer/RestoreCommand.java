@@ -2,6 +2,9 @@ package io.nokv.server.cli.transfer;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupLocation;
@@ -17,6 +20,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.trees.SubtreeCopy;
+import io.nokv.server.trees.TableCopy;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -162,9 +166,31 @@ public final class RestoreCommand implements Callable<Integer> {
                     .println(String.format(Locale.ROOT, "restored %s in mount %s from the backup of %s: %,d entries",
                             target, into,
                             moment, names));
+            if (directory.equals("/")) {
+                tables(old.namespace(), from, open.namespace(), into, target.equals("/"));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return ExitCode.OK;
+    }
+
+    /** Restores the tables of a whole mount. They belong to no directory, so they follow only a mount that keeps its root. */
+    private void tables(LocalNamespace backup, String from, Namespace target, String into, boolean keepsRoot) {
+        if (!keepsRoot) {
+            try (NamespaceView view = backup.view(0)) {
+                if (!view.tables(from).list().isEmpty()) {
+                    warn("the tables of mount " + from + " were not restored; omit --to to restore them too");
+                }
+            }
+            return;
+        }
+        int count = TableCopy.run(backup, from, target, into, this::warn);
+        if (count > 0) {
+            terminal.out().println(String.format(Locale.ROOT, "restored %,d %s in mount %s", count,
+                    count == 1 ? "table" : "tables", into));
+            warn("the restored files have new inode numbers, but the tables are unchanged; a column that stores inode"
+                    + " numbers still has the old ones, which may now belong to other files");
+        }
     }
 }

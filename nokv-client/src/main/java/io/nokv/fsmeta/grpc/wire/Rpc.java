@@ -9,6 +9,8 @@ import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
+import io.nokv.proto.fsmeta.v1.RestoreTablesRequest;
+import io.nokv.proto.fsmeta.v1.RestoreTablesResponse;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -463,6 +465,11 @@ public final class Rpc<Q, R> {
             Kind.ADMIN, 1, CallCase.DROP_DRAFT, PipelineCall.Builder::setDropDraft, PipelineCall::getDropDraft,
             ReplyCase.DRAFT, PipelineReply.Builder::setDraft, PipelineReply::getDraft);
 
+    public static final Rpc<RestoreTablesRequest, RestoreTablesResponse> RESTORE_TABLES = new Rpc<>(
+            FSMetadataGrpc.getRestoreTablesMethod(), Kind.ADMIN, 1, CallCase.RESTORE_TABLES,
+            PipelineCall.Builder::setRestoreTables, PipelineCall::getRestoreTables, ReplyCase.RESTORED_TABLES,
+            PipelineReply.Builder::setRestoredTables, PipelineReply::getRestoredTables);
+
     public static final Rpc<CheckUsageRequest, CheckUsageResponse> CHECK_USAGE = new Rpc<>(
             FSMetadataGrpc.getCheckUsageMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -508,7 +515,7 @@ public final class Rpc<Q, R> {
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,
-            CHECK_DATABASE, PIPELINE);
+            RESTORE_TABLES, CHECK_DATABASE, PIPELINE);
 
     private final MethodDescriptor<Q, R> method;
     private final Kind kind;

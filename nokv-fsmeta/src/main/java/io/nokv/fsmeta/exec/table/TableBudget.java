@@ -78,8 +78,13 @@ public final class TableBudget {
         set(mount, change);
     }
 
-    void setLimit(long mount, long limit) {
-        set(mount, new Change(of(mount).growth, limit));
+    /** Sets the limit, or removes it with 0. */
+    void setLimit(long mount, long bytes) {
+        if (bytes < 0 || bytes >= TableUsage.UNLIMITED) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the limit on the bytes of tables must be between 1 and "
+                    + (TableUsage.UNLIMITED - 1) + ", or 0 for none, not " + bytes);
+        }
+        set(mount, new Change(of(mount).growth, bytes == 0 ? TableUsage.UNLIMITED : bytes));
     }
 
     private void requireRoom(long mount, Change change, TableUsage seen) {

@@ -17,19 +17,13 @@ import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableCreators;
 import io.nokv.fsmeta.record.TableKeys;
-import io.nokv.fsmeta.record.TableRecord;
 import io.nokv.fsmeta.record.TableSize;
-import io.nokv.fsmeta.record.TableUsage;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of one mount's tables in a client's transaction. Not thread-safe. */
@@ -52,6 +46,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     private final Context context;
     private final Txn txn;
     private final String mountName;
+    private final TableCatalog catalog;
     private long nextId;
     private long endId;
 
@@ -60,6 +55,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
         this.context = context;
         this.txn = context.changes.txn;
         this.mountName = mountName;
+        this.catalog = new TableCatalog(txn, mount);
     }
 
     /** Checks that the mount accepts changes, and makes the commit depend on that. */
@@ -138,7 +134,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     @Override
     public StoredTable setAccess(StoredTable table, long owner, List<StoredTable.Access> grants) {
         StoredTable granted = current(table).withAccess(owner, grants);
-        change(() -> putRecord(granted));
+        change(() -> catalog.put(granted, TableCatalog.names(granted)));
         return granted;
     }
 
@@ -148,14 +144,13 @@ public final class TableChanges extends StoredTableReader implements TableWriter
         change(() -> replace(old, null));
     }
 
-    /** Writes the catalog rows of a creation, an alteration or a removal. */
+    /** Writes the rows of a creation, an alteration or a removal. */
     private void replace(@Nullable StoredTable old, @Nullable StoredTable next) {
-        List<String> oldNames = names(old);
-        List<Long> oldIds = ids(old);
+        List<Long> oldIds = TableCatalog.ids(old);
         Size size = old == null ? new Size(0, List.of()) : size(old);
         long keptBytes = 0;
         if (next != null) {
-            validate(next, oldNames);
+            catalog.put(next, TableCatalog.names(old));
             List<Long> bytes = new ArrayList<>();
             for (long space : next.spaces()) {
                 int position = old == null ? -1 : old.spaces().indexOf(space);
@@ -166,9 +161,6 @@ public final class TableChanges extends StoredTableReader implements TableWriter
             txn.insert(TableKeys.size(mount, next.id(), next.version()), TableSize.encode(kept));
             next.sequences().stream().filter(id -> !oldIds.contains(id))
                     .forEach(id -> txn.insert(TableKeys.data(mount, id), NumberRecord.encode(RowKind.TABLE_DATA, 0)));
-            next.otherNames().forEach(
-                    name -> txn.put(TableKeys.name(mount, name), new TableRecord.Link(next.name()).encode()));
-            putRecord(next);
         }
         if (old == null) {
             txn.addsData();
@@ -177,12 +169,9 @@ public final class TableChanges extends StoredTableReader implements TableWriter
         // The deletion conflicts with the table's concurrent writers, whichever commits first.
         txn.delete(TableKeys.size(mount, old.id(), old.version()));
         if (next == null) {
-            txn.delete(TableKeys.byId(mount, old.id()));
+            catalog.delete(old);
         }
-        List<String> keptNames = names(next);
-        oldNames.stream().filter(name -> !keptNames.contains(name))
-                .forEach(name -> txn.delete(TableKeys.name(mount, name)));
-        List<Long> keptIds = ids(next);
+        List<Long> keptIds = TableCatalog.ids(next);
         for (long id : oldIds) {
             if (!keptIds.contains(id)) {
                 txn.put(TableKeys.dropped(mount, id), MarkerRecord.encode(RowKind.TABLE));
@@ -190,53 +179,6 @@ public final class TableChanges extends StoredTableReader implements TableWriter
             }
         }
         context.budget.grow(mount, keptBytes - size.totalBytes());
-    }
-
-    private static List<String> names(@Nullable StoredTable table) {
-        return table == null ? List.of() : Stream.concat(Stream.of(table.name()), table.otherNames().stream()).toList();
-    }
-
-    private static List<Long> ids(@Nullable StoredTable table) {
-        return table == null ? List.of() : Stream.concat(table.spaces().stream(), table.sequences().stream()).toList();
-    }
-
-    private void validate(StoredTable table, List<String> ownNames) {
-        if (table.spaces().size() > StoredTable.MAX_SPACES) {
-            throw new NamespaceException(Reason.TOO_LARGE,
-                    "a table may have at most " + (StoredTable.MAX_SPACES - 1) + " indexes besides its primary key");
-        }
-        List<Long> ids = ids(table);
-        if (table.spaces().isEmpty() || Set.copyOf(ids).size() < ids.size() || Collections.min(ids) <= 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "table " + table.name() + " needs a key space, and distinct positive ids; it has " + ids);
-        }
-        Set<String> seen = new HashSet<>();
-        for (String name : names(table)) {
-            if (!isValidName(name)) {
-                throw new NamespaceException(Reason.INVALID_NAME,
-                        "the name of a table or index must be 1 to " + StoredTable.MAX_NAME_BYTES + " bytes long");
-            }
-            if (!seen.add(name) || !(ownNames.contains(name) || claim(name))) {
-                throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
-            }
-        }
-    }
-
-    /** Returns whether a name is free, and makes the commit fail if a view takes it meanwhile. */
-    private boolean claim(String name) {
-        byte[] view = Keys.view(mount, name);
-        txn.check(view);
-        return txn.get(view) == null && txn.get(TableKeys.name(mount, name)) == null;
-    }
-
-    private void putRecord(StoredTable table) {
-        byte[] row = new TableRecord.Whole(table).encode();
-        if (row.length > StoredTable.MAX_DEFINITION_BYTES) {
-            throw new NamespaceException(Reason.TOO_LARGE, "the definition and the grants of table " + table.name()
-                    + " take " + row.length + " bytes; the limit is " + StoredTable.MAX_DEFINITION_BYTES + " bytes");
-        }
-        txn.put(TableKeys.name(mount, table.name()), row);
-        txn.put(TableKeys.byId(mount, table.id()), new TableRecord.Link(table.name()).encode());
     }
 
     @Override
@@ -346,15 +288,11 @@ public final class TableChanges extends StoredTableReader implements TableWriter
 
     @Override
     public void setLimit(long bytes) {
-        if (bytes < 0 || bytes >= TableUsage.UNLIMITED) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the limit on the bytes of tables must be between 1 and "
-                    + (TableUsage.UNLIMITED - 1) + ", or 0 for none, not " + bytes);
-        }
         change(() -> {
             runner.requireFormat(5, "a limit on the bytes of tables");
             // The commit writes the limit. Until then, this check marks the transaction as one that writes.
             txn.check(Keys.mount(mount));
-            context.budget.setLimit(mount, bytes == 0 ? TableUsage.UNLIMITED : bytes);
+            context.budget.setLimit(mount, bytes);
         });
     }
 }

@@ -93,6 +93,8 @@ public final class FunctionScans {
                     case SET_MOUNT_STORAGE -> new Located("",
                             Source.of(List
                                     .of(x.memos().runEffect(this, call.constant, () -> StorageFunctions.set(x, a)))));
+                    case TABLE_USAGE -> new Located("", Source.of(List.of(TableLimitFunctions.usage(x, a))));
+                    case SET_TABLE_LIMIT -> effect(x, () -> TableLimitFunctions.setLimit(x, a));
                     case WATCH_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             WatchScan.open(x, a));
                     case WATCH_DATABASE -> new Located("", Source.of(List.of(WatchScan.databaseId(x, a))));

@@ -118,6 +118,8 @@ final class UserCalls {
             entry("snapshot_schedules", List.of("SELECT * FROM SNAPSHOT_SCHEDULES()")),
             entry("retire_snapshot", List.of("SELECT * FROM RETIRE_SNAPSHOT(:mount, :snapshotRoot, :snapshotVersion)")),
             entry("mount_storage", List.of("SELECT * FROM MOUNT_STORAGE(:mount)")),
+            entry("table_usage", List.of("SELECT * FROM TABLE_USAGE(:mount)")),
+            entry("set_table_limit", List.of("SELECT * FROM SET_TABLE_LIMIT(:mount, 0)")),
             entry("set_mount_storage", List.of("SELECT * FROM SET_MOUNT_STORAGE(:mount, '/blobs')")),
             entry("du", List.of("SELECT * FROM DU(:directoryPath, :small)")),
             entry("snapshot_diff", List.of("SELECT * FROM SNAPSHOT_DIFF(:directoryPath, :past)")),
