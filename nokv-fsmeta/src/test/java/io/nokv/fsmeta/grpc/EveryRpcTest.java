@@ -75,6 +75,7 @@ import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRef;
@@ -483,6 +484,9 @@ class EveryRpcTest {
                 new UsageReport.Difference(ROOT, true, 5, 6, 7, 8)));
         all.add(scenario(Rpc.CHECK_USAGE, call("checkUsage", MOUNT, true), report,
                 c -> c.checkUsage(MOUNT, true, _ -> {})));
+        TableRestore finish = new TableRestore.Finish(5, List.of("ann", "public"));
+        all.add(scenario(Rpc.RESTORE_TABLES, call("restoreTables", MOUNT, finish), List.of("ann"),
+                c -> c.restoreTables(MOUNT, finish)));
         TwoFiles files = new TwoFiles();
         all.add(new Scenario("CopyDatabase", call("copyDatabase"), files,
                 "layout 77 " + files.files() + " 2:second 1:first",

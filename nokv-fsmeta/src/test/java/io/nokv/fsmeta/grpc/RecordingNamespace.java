@@ -35,6 +35,7 @@ import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRef;
@@ -253,6 +254,11 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public List<Quota> quotas(String mount) {
         return call("quotas", mount);
+    }
+
+    @Override
+    public List<String> restoreTables(String mount, TableRestore step) {
+        return call("restoreTables", mount, step);
     }
 
     @Override

@@ -100,6 +100,13 @@ final class RandomRequests {
             entry("blob_store", _ -> "/blobs"), entry("location_prefixes", _ -> "s3://bucket/"),
             entry("s3_endpoint", _ -> ""), entry("s3_region", _ -> ""),
             entry("checksum", Arguments::value), entry("next", _ -> 0),
+            entry("end_id", Arguments::small), entry("space", Arguments::small), entry("spaces", Arguments::small),
+            entry("KeyValue.key", Arguments::value), entry("definition", Arguments::value),
+            entry("definition_version", Arguments::small), entry("other_names", Arguments::label),
+            entry("Publish.name", Arguments::label), entry("space_bytes", Arguments::small),
+            entry("Publish.rows", Arguments::small), entry("sequences", Arguments::small),
+            entry("sequence_values", Arguments::small), entry("grantee", _ -> "public"), entry("privileges", _ -> 1),
+            entry("creators", _ -> "public"),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}

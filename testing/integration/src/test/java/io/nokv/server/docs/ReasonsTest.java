@@ -28,7 +28,10 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -276,6 +279,17 @@ class ReasonsTest {
         }
     }
 
+    private List<String> publishTable(String mount, String name) {
+        try (NamespaceTxn txn = namespace.begin()) {
+            txn.tables(mount).setLimit(1);
+            txn.commit();
+        }
+        StoredTable table = new StoredTable(1, name, 2, 0, List.of(), List.of(3L), List.of(), List.of(),
+                new byte[name.equals("large") ? StoredTable.MAX_DEFINITION_BYTES : 1]);
+        return namespace.restoreTables(mount,
+                new TableRestore.Publish(table, new TableReader.Size(1, List.of(2L)), List.of(), "", Map.of()));
+    }
+
     private void administration() {
         note("ListMounts", namespace::mounts);
         note("BeginHold", () -> namespace.contents().beginHold("", "/backups", 1));
@@ -283,6 +297,12 @@ class ReasonsTest {
         note("ListHolds", namespace.contents()::holds);
         note("DropHold", () -> namespace.contents().dropHold("none"));
         for (String mount : List.of("m", "retired", "none", "", "a/b", "a".repeat(300))) {
+            for (int attempt = 0; attempt < 2; attempt++) {
+                note("RestoreTables", () -> namespace.restoreTables(mount, new TableRestore.Begin(9)));
+            }
+            for (String name : List.of("", "large", "beyond the limit")) {
+                note("RestoreTables", () -> publishTable(mount, name));
+            }
             note("GetMount", () -> namespace.mount(mount));
             note("ListQuotas", () -> namespace.quotas(mount));
             note("ListSnapshots", () -> namespace.snapshots(mount));
