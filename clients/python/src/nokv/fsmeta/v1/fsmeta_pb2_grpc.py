@@ -315,6 +315,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PurgeMountRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.FromString,
                 )
+        self.RestoreTables = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/RestoreTables',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesResponse.FromString,
+                )
         self.ChangeAuthority = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/ChangeAuthority',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ChangeAuthorityRequest.SerializeToString,
@@ -1001,6 +1006,14 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def RestoreTables(self, request, context):
+        """Runs one step of `nokv restore --mount`, which copies permanent tables in their stored encoding. It requires a superuser.
+        Errors: ALREADY_EXISTS, QUOTA_EXCEEDED, INVALID_NAME, TOO_LARGE, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def ChangeAuthority(self, request, context):
         """Acquires, hands over or releases the exclusive right to change a subtree. Errors: FENCED if the caller is not entitled to the
         action, NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED, TOO_LARGE (more than 256 authorities in a mount).
@@ -1673,6 +1686,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.PurgeMount,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PurgeMountRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.SerializeToString,
+            ),
+            'RestoreTables': grpc.unary_unary_rpc_method_handler(
+                    servicer.RestoreTables,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesResponse.SerializeToString,
             ),
             'ChangeAuthority': grpc.unary_unary_rpc_method_handler(
                     servicer.ChangeAuthority,
@@ -2932,6 +2950,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/PurgeMount',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PurgeMountRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def RestoreTables(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/RestoreTables',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -46,7 +46,7 @@ public record StoredTable(long id, String name, long version, long owner, List<A
 
     /** Returns the id of the key space that holds the rows. */
     public long rowSpace() {
-        return spaces.getFirst();
+        return spaces.get(0);
     }
 
     public StoredTable withVersion(long newVersion) {

@@ -286,7 +286,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public TableWriter tables(String mount) {
         return call(() -> tables.computeIfAbsent(mount,
                 _ -> new TableChanges(
-                        new TableChanges.Context(changes, tableBudget, sources.tableCounters(),
+                        new TableChanges.Context(runner, changes, tableBudget, sources.tableCounters(),
                                 () -> changes.limitMemory(savepoints), this::locksWithRoom, this::requireOpen),
                         sources.mounts().number(txn, mount), mount)));
     }

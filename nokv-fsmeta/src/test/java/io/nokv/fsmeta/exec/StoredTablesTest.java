@@ -351,6 +351,7 @@ class StoredTablesTest {
                 NamespaceTxn other = begin(_ -> {});
                 NamespaceTxn ddl = begin(_ -> {});
                 NamespaceTxn late = begin(_ -> {})) {
+            int unlocked = other.mark();
             assertEquals(Outcome.LOCKED, writer.tables(MOUNT).lockTable(t, Mode.WRITE, Policy.NOWAIT));
             assertEquals(Outcome.LOCKED, other.tables(MOUNT).lockTable(t, Mode.WRITE, Policy.NOWAIT));
             assertEquals(Outcome.BUSY, ddl.tables(MOUNT).lockTable(t, Mode.EXCLUSIVE, Policy.NOWAIT));
@@ -362,7 +363,7 @@ class StoredTablesTest {
             writer.commit();
             assertEquals(List.of(Outcome.CHANGED, Outcome.LOCKED),
                     other.tables(MOUNT).lockKeys(t, t.rowSpace(), keys, Mode.EXCLUSIVE, Policy.NOWAIT, 2));
-            other.close();
+            other.rollbackTo(unlocked);
             assertEquals(Outcome.CHANGED, ddl.tables(MOUNT).lockTable(t, Mode.EXCLUSIVE, Policy.NOWAIT));
             ddl.restartAt(ddl.mark());
             assertEquals(Outcome.LOCKED, ddl.tables(MOUNT).lockTable(t, Mode.EXCLUSIVE, Policy.NOWAIT));
@@ -386,7 +387,7 @@ class StoredTablesTest {
             fs.file(ROOT, "f");
             assertEquals("f", watch.next(0).name().toString());
             assertNull(watch.next(0));
-            try (var differences = fs.namespace().diff(MOUNT, ROOT, before.version(), fs.runner.readVersion())) {
+            try (var differences = fs.namespace().diff(MOUNT, ROOT, before.version(), fs.runner.readVersion(), _ -> {})) {
                 assertNotNull(differences.next());
             }
         }
@@ -403,7 +404,7 @@ class StoredTablesTest {
         fs.namespace().users().create("root", null, true);
         long id = fs.namespace().users().create("ann", null, false).id();
         fs.namespace().users().grant("ann", MOUNT, ROOT, Privilege.WRITE);
-        LocalNamespace ann = new AccessControl(fs.namespace()).as("ann");
+        LocalNamespace ann = new AccessControl(fs.namespace(), false).as("ann");
         try (NamespaceTxn txn = ann.begin()) {
             TableWriter tables = txn.tables(MOUNT);
             assertEquals(List.of(), tables.list());
@@ -430,6 +431,7 @@ class StoredTablesTest {
             assertEquals(id, own.owner());
             txn.commit();
         }
+        assertEquals(Reason.NOT_EMPTY, refusal(() -> fs.namespace().users().drop("ann")));
     }
 
     @Test

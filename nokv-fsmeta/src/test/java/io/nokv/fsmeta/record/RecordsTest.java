@@ -64,6 +64,8 @@ class RecordsTest {
                 new RowKey.Usage(3, QuotaScope.ofUser(-1)),
                 new RowKey.Grant(3, QuotaScope.ofGroup(5)), new RowKey.Quota(3, QuotaScope.ofUser(0)),
                 new RowKey.IndexBuild(3, 300), new RowKey.ColumnIndexRow(3, 300),
+                new RowKey.Table(3, TableKeys.DATA, 300), new RowKey.Table(3, TableKeys.SIZE, 300),
+                new RowKey.Table(3, TableKeys.NAME, 0), new RowKey.Table(3, TableKeys.USAGE, 0),
                 new RowKey.IndexEntry(3, 300, new byte[]{0, -1, 0, 1, 'a', 0}, 1L << 40));
     }
 
@@ -109,6 +111,12 @@ class RecordsTest {
             case RowKey.IndexEntry e -> Keys.indexEntry(e.mount(), e.index(), e.value(), e.inode());
             case RowKey.ColumnIndexRow r -> new ColumnIndexRows(r.mount(),
                     new MountRecord.Index(r.index(), "i", null, MountRecord.IndexState.READY)).directory(1L << 24);
+            case RowKey.Table t -> switch (t.part()) {
+                case TableKeys.DATA -> Bytes.concat(TableKeys.data(t.mount(), t.id()), new byte[]{0, 7});
+                case TableKeys.SIZE -> TableKeys.size(t.mount(), t.id(), 9);
+                case TableKeys.NAME -> TableKeys.name(t.mount(), "t");
+                default -> TableKeys.part(t.mount(), t.part());
+            };
             case ContentKey content -> content.encode();
             case RowKey.Reserved r -> Keys.kindPrefix(r.mount(), r.group(), r.kind());
         };

@@ -19,14 +19,13 @@ public final class WireTables {
 
     public static RestoreTablesRequest request(String mount, TableRestore step) {
         RestoreTablesRequest.Builder out = RestoreTablesRequest.newBuilder().setMount(mount);
-        switch (step) {
-            case TableRestore.Begin begin -> out.getBeginBuilder().setEndId(begin.endId());
-            case TableRestore.Entries some -> {
+        if (step instanceof TableRestore.Begin begin) {
+            out.getBeginBuilder().setEndId(begin.endId());
+        } else if (step instanceof TableRestore.Entries some) {
                 RestoreTablesRequest.Entries.Builder entries = out.getEntriesBuilder().setSpace(some.space());
                 some.entries().forEach(entry -> entries.addEntriesBuilder().setKey(ByteString.copyFrom(entry.key()))
                         .setValue(ByteString.copyFrom(entry.value())));
-            }
-            case TableRestore.Publish publish -> {
+} else if (step instanceof TableRestore.Publish publish) {
                 StoredTable table = publish.table();
                 RestoreTablesRequest.Publish.Builder message = out.getPublishBuilder().setId(table.id())
                         .setName(table.name()).setDefinitionVersion(table.version()).addAllSpaces(table.spaces())
@@ -36,8 +35,8 @@ public final class WireTables {
                         .setOwner(publish.owner());
                 publish.grants().forEach(
                         (name, privileges) -> message.addGrantsBuilder().setGrantee(name).setPrivileges(privileges));
-            }
-            case TableRestore.Finish finish ->
+} else {
+TableRestore.Finish finish = (TableRestore.Finish) step;
                 out.getFinishBuilder().setLimitBytes(finish.limitBytes()).addAllCreators(finish.creators());
         }
         return out.build();

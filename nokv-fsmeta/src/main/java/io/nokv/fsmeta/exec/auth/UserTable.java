@@ -8,6 +8,7 @@ import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.AccessKey;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
@@ -17,11 +18,14 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.TableKeys;
+import io.nokv.fsmeta.record.TableRecord;
 import io.nokv.fsmeta.record.UserRecord;
 import io.nokv.fsmeta.record.UserRecord.Granted;
 import io.nokv.fsmeta.txn.Txn;
@@ -319,6 +323,7 @@ public final class UserTable implements Users {
                         "cannot drop role " + name + ": its members, such as " + members.getFirst().name()
                                 + ", would lose its privileges; revoke the privileges or memberships first");
             }
+            requireNoTables(txn, user);
             for (User member : members) {
                 if (member.memberOf().contains(name)) {
                     put(txn, member.name(), record -> withRole(record, name, false));
@@ -327,6 +332,20 @@ public final class UserTable implements Users {
             newestDroppedMillis = Math.max(newestDroppedMillis, user.createdAtMillis());
             txn.delete(Keys.user(name));
         });
+    }
+
+    /** Rejects the removal of a user who owns a table. The tables of a retired mount do not count, because nobody can change their owner. */
+    private static void requireNoTables(View view, User user) {
+        for (Mounts.Registered mount : Mounts.registered(view)) {
+            if (Mounts.state(view, mount.mount(), mount.name()).record().state() == Mount.State.ACTIVE) {
+                PrefixScan.forEach(view, TableKeys.part(mount.mount(), TableKeys.NAME), (_, row) -> {
+                    if (TableRecord.decode(row) instanceof TableRecord.Whole(var table) && table.owner() == user.id()) {
+                        throw new NamespaceException(Reason.NOT_EMPTY, "cannot drop " + user.name() + ", who owns table "
+                                + table.name() + " in mount " + mount.name() + "; drop the table or change its owner first");
+                    }
+                });
+            }
+        }
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.record.TableCreators;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.TableSize;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
      * @param limitMemory spills the transaction if it is large
      * @param locks returns the locks of the transaction, after it has reserved the memory for so many more
      */
-    public record Context(ChangeSet changes, TableBudget budget, TableCounters counters, Runnable limitMemory,
+    public record Context(TxnRunner runner, ChangeSet changes, TableBudget budget, TableCounters counters, Runnable limitMemory,
             IntFunction<TransactionLocks> locks, Runnable requireOpen) {}
 
     private final Context context;
@@ -51,7 +52,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     private long endId;
 
     public TableChanges(Context context, long mount, String mountName) {
-        super(context.changes.shared.runner, context.changes.txn, mount, context.requireOpen);
+        super(context.runner, context.changes.txn, mount, context.requireOpen);
         this.context = context;
         this.txn = context.changes.txn;
         this.mountName = mountName;
