@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Copies the permanent tables of a mount to another database, with their owners, their grants and the mount's limit. Used once. */
 public final class TableCopy {
@@ -71,7 +72,7 @@ public final class TableCopy {
     }
 
     /** Returns null for a user who was dropped before the backup. */
-    private String granteeName(long id) {
+    private @Nullable String granteeName(long id) {
         return id == StoredTable.PUBLIC ? TableRestore.PUBLIC : names.get(id);
     }
 

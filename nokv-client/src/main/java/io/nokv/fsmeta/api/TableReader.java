@@ -72,14 +72,14 @@ public interface TableReader {
     /** Returns the bytes of all tables and their limit. */
     Usage usage();
 
-    /** @param bytes of the keys and values, for each of the table's {@link StoredTable#spaces} */
+    /** The number of rows, and the bytes of the keys and values in each of the table's {@link StoredTable#spaces}. */
     record Size(long rows, List<Long> bytes) {
         public long totalBytes() {
             return bytes.stream().mapToLong(Long::longValue).sum();
         }
     }
 
-    /** @param limitBytes 0 if there is no limit */
+    /** The bytes of a mount's tables. The limit is 0 if there is none. */
     record Usage(long usedBytes, long limitBytes) {}
 
     /** A pull iterator, which the caller closes. The arrays belong to the caller. */

@@ -148,7 +148,8 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
 
     @Override
     default List<String> restoreTables(String mount, TableRestore step) {
-        return List.copyOf(connection().call(Rpc.RESTORE_TABLES, WireTables.request(mount, step)).getUnknownUsersList());
+        return List
+                .copyOf(connection().call(Rpc.RESTORE_TABLES, WireTables.request(mount, step)).getUnknownUsersList());
     }
 
     @Override

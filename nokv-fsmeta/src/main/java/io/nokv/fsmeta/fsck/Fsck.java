@@ -58,7 +58,8 @@ public final class Fsck {
     private long bytes;
     private long findingCount;
 
-    private Fsck(@Nullable TxnRunner runner, @Nullable TableCodec tables, View view, MountCheck.Spans spans, Consumer<Finding> findings,
+    private Fsck(@Nullable TxnRunner runner, @Nullable TableCodec tables, View view, MountCheck.Spans spans,
+            Consumer<Finding> findings,
             LongConsumer progress) {
         this.runner = runner;
         this.tables = tables;
@@ -134,7 +135,8 @@ public final class Fsck {
     }
 
     /** Checks the latest version and holds it meanwhile. See {@link io.nokv.fsmeta.api.Namespace#checkDatabase}. */
-    public static DatabaseCheck checkOnline(TxnRunner runner, @Nullable TableCodec tables, Consumer<DatabaseCheck.Finding> findings,
+    public static DatabaseCheck checkOnline(TxnRunner runner, @Nullable TableCodec tables,
+            Consumer<DatabaseCheck.Finding> findings,
             LongConsumer progress) {
         long version = runner.readVersion();
         try (History.Retention _ = runner.history().retain(version, "check of the database")) {

@@ -193,7 +193,8 @@ final class TableCheck {
                     found.add(key, value);
                     if (position == 0 && layout != null && !expect(layout, key, value, expected)
                             && damagedRows++ == 0) {
-                        finding(Kind.DAMAGED_ROW, table, "has rows that cannot be read; the first is " + Bytes.show(key));
+                        finding(Kind.DAMAGED_ROW, table,
+                                "has rows that cannot be read; the first is " + Bytes.show(key));
                     }
                     if (found.entries % ROWS_PER_TICK == 0) {
                         tick.run();

@@ -97,7 +97,8 @@ final class AdminCalls {
 
     RestoreTablesResponse restoreTables(RestoreTablesRequest q) {
         return RestoreTablesResponse.newBuilder()
-                .addAllUnknownUsers(namespace.restoreTables(WireRequests.mount(q.getMount()), WireTables.step(q))).build();
+                .addAllUnknownUsers(namespace.restoreTables(WireRequests.mount(q.getMount()), WireTables.step(q)))
+                .build();
     }
 
     MountInfo purgeMount(PurgeMountRequest q) {

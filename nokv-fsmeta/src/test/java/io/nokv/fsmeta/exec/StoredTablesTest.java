@@ -86,7 +86,8 @@ class StoredTablesTest {
 
     private static StoredTable create(TableWriter tables, String name) {
         return tables.create(new StoredTable(tables.newId(), name, 0, 0, List.of(),
-                List.of(tables.newId(), tables.newId()), List.of(tables.newId()), List.of(name + "_index"), bytes("v1")));
+                List.of(tables.newId(), tables.newId()), List.of(tables.newId()), List.of(name + "_index"),
+                bytes("v1")));
     }
 
     private static StoredTable changed(StoredTable table, String name, List<Long> spaces) {
@@ -212,7 +213,8 @@ class StoredTablesTest {
             for (boolean writerFirst : List.of(false, true)) {
                 StoredTable table = commit(tables -> create(tables, "t" + moves + writerFirst));
                 try (NamespaceTxn writer = begin(tables -> insert(tables, table, "a", "1"));
-                        NamespaceTxn ddl = begin(tables -> tables.alter(changed(table, table.name(), table.spaces())))) {
+                        NamespaceTxn ddl = begin(
+                                tables -> tables.alter(changed(table, table.name(), table.spaces())))) {
                     (writerFirst ? writer : ddl).commit();
                     NamespaceTxn last = writerFirst ? ddl : writer;
                     assertEquals(Reason.CONFLICT, refusal(() -> {
@@ -387,7 +389,8 @@ class StoredTablesTest {
             fs.file(ROOT, "f");
             assertEquals("f", watch.next(0).name().toString());
             assertNull(watch.next(0));
-            try (var differences = fs.namespace().diff(MOUNT, ROOT, before.version(), fs.runner.readVersion(), _ -> {})) {
+            try (var differences = fs.namespace().diff(MOUNT, ROOT, before.version(), fs.runner.readVersion(),
+                    _ -> {})) {
                 assertNotNull(differences.next());
             }
         }
@@ -466,7 +469,8 @@ class StoredTablesTest {
         Namespace namespace = fs.namespace();
         assertEquals(Reason.ALREADY_EXISTS, refusal(() -> namespace.restoreTables(MOUNT, new TableRestore.Begin(99))));
         namespace.registerMount("copy");
-        TableRestore row = new TableRestore.Entries(t.rowSpace(), List.of(new TableCodec.Entry(bytes("a"), bytes("1"))));
+        TableRestore row = new TableRestore.Entries(t.rowSpace(),
+                List.of(new TableCodec.Entry(bytes("a"), bytes("1"))));
         assertEquals(Reason.INVALID_ARGUMENT, refusal(() -> namespace.restoreTables("copy", row)));
         namespace.restoreTables("copy", new TableRestore.Begin(99));
         namespace.restoreTables("copy", row);

@@ -22,22 +22,22 @@ public final class WireTables {
         if (step instanceof TableRestore.Begin begin) {
             out.getBeginBuilder().setEndId(begin.endId());
         } else if (step instanceof TableRestore.Entries some) {
-                RestoreTablesRequest.Entries.Builder entries = out.getEntriesBuilder().setSpace(some.space());
-                some.entries().forEach(entry -> entries.addEntriesBuilder().setKey(ByteString.copyFrom(entry.key()))
-                        .setValue(ByteString.copyFrom(entry.value())));
-} else if (step instanceof TableRestore.Publish publish) {
-                StoredTable table = publish.table();
-                RestoreTablesRequest.Publish.Builder message = out.getPublishBuilder().setId(table.id())
-                        .setName(table.name()).setDefinitionVersion(table.version()).addAllSpaces(table.spaces())
-                        .addAllSequences(table.sequences()).addAllOtherNames(table.otherNames())
-                        .setDefinition(ByteString.copyFrom(table.definition())).setRows(publish.size().rows())
-                        .addAllSpaceBytes(publish.size().bytes()).addAllSequenceValues(publish.sequences())
-                        .setOwner(publish.owner());
-                publish.grants().forEach(
-                        (name, privileges) -> message.addGrantsBuilder().setGrantee(name).setPrivileges(privileges));
-} else {
-TableRestore.Finish finish = (TableRestore.Finish) step;
-                out.getFinishBuilder().setLimitBytes(finish.limitBytes()).addAllCreators(finish.creators());
+            RestoreTablesRequest.Entries.Builder entries = out.getEntriesBuilder().setSpace(some.space());
+            some.entries().forEach(entry -> entries.addEntriesBuilder().setKey(ByteString.copyFrom(entry.key()))
+                    .setValue(ByteString.copyFrom(entry.value())));
+        } else if (step instanceof TableRestore.Publish publish) {
+            StoredTable table = publish.table();
+            RestoreTablesRequest.Publish.Builder message = out.getPublishBuilder().setId(table.id())
+                    .setName(table.name()).setDefinitionVersion(table.version()).addAllSpaces(table.spaces())
+                    .addAllSequences(table.sequences()).addAllOtherNames(table.otherNames())
+                    .setDefinition(ByteString.copyFrom(table.definition())).setRows(publish.size().rows())
+                    .addAllSpaceBytes(publish.size().bytes()).addAllSequenceValues(publish.sequences())
+                    .setOwner(publish.owner());
+            publish.grants().forEach(
+                    (name, privileges) -> message.addGrantsBuilder().setGrantee(name).setPrivileges(privileges));
+        } else {
+            TableRestore.Finish finish = (TableRestore.Finish) step;
+            out.getFinishBuilder().setLimitBytes(finish.limitBytes()).addAllCreators(finish.creators());
         }
         return out.build();
     }

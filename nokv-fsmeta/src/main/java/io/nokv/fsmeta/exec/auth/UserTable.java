@@ -340,8 +340,10 @@ public final class UserTable implements Users {
             if (Mounts.state(view, mount.mount(), mount.name()).record().state() == Mount.State.ACTIVE) {
                 PrefixScan.forEach(view, TableKeys.part(mount.mount(), TableKeys.NAME), (_, row) -> {
                     if (TableRecord.decode(row) instanceof TableRecord.Whole(var table) && table.owner() == user.id()) {
-                        throw new NamespaceException(Reason.NOT_EMPTY, "cannot drop " + user.name() + ", who owns table "
-                                + table.name() + " in mount " + mount.name() + "; drop the table or change its owner first");
+                        throw new NamespaceException(Reason.NOT_EMPTY,
+                                "cannot drop " + user.name() + ", who owns table "
+                                        + table.name() + " in mount " + mount.name()
+                                        + "; drop the table or change its owner first");
                     }
                 });
             }

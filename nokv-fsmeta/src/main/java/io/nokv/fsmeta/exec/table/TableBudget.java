@@ -81,8 +81,9 @@ public final class TableBudget {
     /** Sets the limit, or removes it with 0. */
     void setLimit(long mount, long bytes) {
         if (bytes < 0 || bytes >= TableUsage.UNLIMITED) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the limit on the bytes of tables must be between 1 and "
-                    + (TableUsage.UNLIMITED - 1) + ", or 0 for none, not " + bytes);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the limit on the bytes of tables must be between 1 and "
+                            + (TableUsage.UNLIMITED - 1) + ", or 0 for none, not " + bytes);
         }
         set(mount, new Change(of(mount).growth, bytes == 0 ? TableUsage.UNLIMITED : bytes));
     }
@@ -93,8 +94,9 @@ public final class TableBudget {
             known.put(mount, latest);
             TableUsage after = change.on(latest);
             if (after.room() < 0) {
-                throw new NamespaceException(Reason.QUOTA_EXCEEDED, "the tables of the mount would exceed their limit of "
-                        + after.limit() + " bytes; delete rows, or ask a superuser to raise the limit");
+                throw new NamespaceException(Reason.QUOTA_EXCEEDED,
+                        "the tables of the mount would exceed their limit of "
+                                + after.limit() + " bytes; delete rows, or ask a superuser to raise the limit");
             }
         }
     }

@@ -41,7 +41,8 @@ public final class TableChanges extends StoredTableReader implements TableWriter
      * @param limitMemory spills the transaction if it is large
      * @param locks returns the locks of the transaction, after it has reserved the memory for so many more
      */
-    public record Context(TxnRunner runner, ChangeSet changes, TableBudget budget, TableCounters counters, Runnable limitMemory,
+    public record Context(TxnRunner runner, ChangeSet changes, TableBudget budget, TableCounters counters,
+            Runnable limitMemory,
             IntFunction<TransactionLocks> locks, Runnable requireOpen) {}
 
     private final Context context;
@@ -262,16 +263,17 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     public Outcome lockTable(StoredTable table, Mode mode, Policy policy) {
         byte[] size = TableKeys.size(mount, table.id(), table.version());
         byte[] byId = TableKeys.byId(mount, table.id());
-        return call(() -> context.locks.apply(mode == Mode.WRITE ? 1 : TransactionLocks.TABLE_SHARDS).acquireTable(mount,
-                byId, mode, policy, () -> {
-                    View latest = runner.latest();
-                    if (latest.version() <= txn.version() || txn.written(size) != null) {
-                        return false;
-                    }
-                    List<View.Versioned> now = latest.multiGetVersioned(List.of(size, byId));
-                    return now.contains(null) || (mode != Mode.WRITE
-                            && now.stream().anyMatch(row -> row.version() > txn.version()));
-                }));
+        return call(
+                () -> context.locks.apply(mode == Mode.WRITE ? 1 : TransactionLocks.TABLE_SHARDS).acquireTable(mount,
+                        byId, mode, policy, () -> {
+                            View latest = runner.latest();
+                            if (latest.version() <= txn.version() || txn.written(size) != null) {
+                                return false;
+                            }
+                            List<View.Versioned> now = latest.multiGetVersioned(List.of(size, byId));
+                            return now.contains(null) || (mode != Mode.WRITE
+                                    && now.stream().anyMatch(row -> row.version() > txn.version()));
+                        }));
     }
 
     @Override
