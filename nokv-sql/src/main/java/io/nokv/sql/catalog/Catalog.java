@@ -45,16 +45,16 @@ public final class Catalog {
     }
 
     /** Returns a root with the schemas of {@code shared}, and those of a session's temporary tables. */
-    public static CalciteSchema withTemporary(CalciteSchema shared, Collection<TempTable> temporary,
-            List<TempTable.Relation> returned) {
+    public static CalciteSchema withTemporary(CalciteSchema shared, Collection<TableDefinition> temporary,
+            List<TableDefinition.Relation> returned) {
         CalciteSchema root = CalciteSchema.createRootSchema(false, false);
         shared.getSubSchemaMap().forEach((name, schema) -> root.add(name, schema.schema));
-        for (TempTable.Form form : TempTable.Form.values()) {
+        for (TableDefinition.Form form : TableDefinition.Form.values()) {
             Map<String, Table> tables = new TreeMap<>();
-            if (form == TempTable.Form.RETURNED) {
+            if (form == TableDefinition.Form.RETURNED) {
                 returned.forEach(relation -> tables.put(relation.table().name(), relation));
             } else {
-                temporary.forEach(table -> tables.put(table.name(), new TempTable.Relation(table, form, null)));
+                temporary.forEach(table -> tables.put(table.name(), new TableDefinition.Relation(table, form, null)));
             }
             root.add(form.schema(), schema(tables));
         }

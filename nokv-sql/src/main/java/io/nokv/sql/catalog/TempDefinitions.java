@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The temporary tables and views of a session, by lower-case name. Sessions with equal definitions share their plans. */
-public record TempDefinitions(Map<String, TempTable> tables, Map<String, ViewDefinition> views) {
+public record TempDefinitions(Map<String, TableDefinition> tables, Map<String, ViewDefinition> views) {
     public static final TempDefinitions NONE = new TempDefinitions(Map.of(), Map.of());
 
     public boolean has(String name) {
@@ -12,7 +12,7 @@ public record TempDefinitions(Map<String, TempTable> tables, Map<String, ViewDef
     }
 
     /** Returns the table that has an index with this name. */
-    public Optional<TempTable> tableOfIndex(String index) {
+    public Optional<TableDefinition> tableOfIndex(String index) {
         return tables.values().stream()
                 .filter(table -> table.indexes().stream().anyMatch(each -> each.name().equals(index))).findFirst();
     }

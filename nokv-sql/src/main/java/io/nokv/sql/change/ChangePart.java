@@ -1,6 +1,6 @@
 package io.nokv.sql.change;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.parse.Change;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param result the table from which later parts read the returned rows; null if there are none
  */
 public record ChangePart(@Nullable Change change, Operator query, @Nullable Operator returning, boolean isMain,
-        TempTable.@Nullable Relation result) {
+        TableDefinition.@Nullable Relation result) {
     /** Returns whether it changes a table other than a temporary one. */
     public boolean changesNamespace() {
         return change != null && change.table() != null;

@@ -7,7 +7,7 @@ import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.NamespaceTable;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.ChangeParts;
 import io.nokv.sql.change.Changes;
@@ -250,7 +250,7 @@ final class SessionChanges {
     }
 
     /** Runs the query of CREATE TABLE AS or ALTER TABLE, and installs {@code schema} with the rows in its empty table. */
-    SqlResult fill(Run run, TempSchema schema, TempTable table, boolean withData) {
+    SqlResult fill(Run run, TempSchema schema, TableDefinition table, boolean withData) {
         ChangePart insert = new ChangePart(
                 new Change(Change.Verb.INSERT, null, table, List.of(), table.columnNames(), false,
                         null),

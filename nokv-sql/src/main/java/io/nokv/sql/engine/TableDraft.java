@@ -3,7 +3,7 @@ package io.nokv.sql.engine;
 import com.google.common.collect.Iterables;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.CopyStatement;
@@ -11,11 +11,7 @@ import io.nokv.sql.parse.RelationStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -47,7 +43,7 @@ final class TableDraft {
     }
 
     /** Returns a draft that equals a table. */
-    static TableDraft of(TempTable table, SessionPlans plans) {
+    static TableDraft of(TableDefinition table, SessionPlans plans) {
         TableDraft draft = new TableDraft(table.name(), plans);
         table.columns().forEach(column -> draft.fields.add(new Field(column, table.defaults().get(column.name()),
                 table.generatedAlways().contains(column.name()), CopyStatement.quoted(column.name()))));
@@ -55,13 +51,13 @@ final class TableDraft {
         return draft;
     }
 
-    private void addIndexesOf(TempTable table, boolean withNames) {
+    private void addIndexesOf(TableDefinition table, boolean withNames) {
         table.indexes().forEach(index -> keys.add(new RelationStatement.IndexSpec(withNames ? index.name() : null,
                 index.columns().stream().map(table.columnNames()::get).toList(), index.unique(), index.primary())));
     }
 
     /** Adds the columns of a table or a view. {@code temporary} is its definition if it is a temporary table. */
-    void addLike(RelationStatement.Like like, @Nullable TempTable temporary) {
+    void addLike(RelationStatement.Like like, @Nullable TableDefinition temporary) {
         String schema = like.table().schema() == null ? "" : CopyStatement.quoted(like.table().schema()) + ".";
         for (Column column : plans
                 .prepare("SELECT * FROM " + schema + CopyStatement.quoted(like.table().name()), List.of()).columns()) {
@@ -179,7 +175,7 @@ final class TableDraft {
     }
 
     /** Returns the table without its indexes. */
-    TempTable table(TempTable.OnCommit onCommit) {
+    TableDefinition table(TableDefinition.OnCommit onCommit) {
         List<RelationStatement.IndexSpec> primary = keys.stream().filter(RelationStatement.IndexSpec::primary).toList();
         if (primary.size() > 1) {
             throw SqlState.INVALID_TABLE_DEFINITION
@@ -189,20 +185,16 @@ final class TableDraft {
             throw SqlState.NOT_SUPPORTED.failure("a table without columns is not supported");
         }
         List<TableColumn> columns = new ArrayList<>();
-        Map<String, String> defaults = new TreeMap<>();
-        Set<String> always = new TreeSet<>();
+        List<TableDefinition.Field> properties = new ArrayList<>();
         for (Field field : fields) {
             String column = field.column.name();
             columns.add(field.with(column, field.column.nullable()
                     && primary.stream().noneMatch(key -> key.columns().contains(column))).column);
-            if (field.initial != null) {
-                defaults.put(column, field.initial);
-            }
-            if (field.generatedAlways) {
-                always.add(column);
-            }
+            properties.add(new TableDefinition.Field(columns.size(), column, field.initial, null,
+                    field.generatedAlways ? TableDefinition.Identity.ALWAYS : TableDefinition.Identity.NONE, null));
         }
         TempCommands.requireDistinct(columns.stream().map(TableColumn::name).toList());
-        return new TempTable(name, List.copyOf(columns), defaults, List.of(), onCommit, always);
+        return new TableDefinition(name, name, "", List.copyOf(columns), List.copyOf(properties), List.of(), List.of(),
+                onCommit, columns.size() + 1, null);
     }
 }

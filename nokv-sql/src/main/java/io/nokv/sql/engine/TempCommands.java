@@ -3,8 +3,8 @@ package io.nokv.sql.engine;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.CopyStatement;
@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -111,9 +110,9 @@ final class TempCommands {
     }
 
     /** @param own the indexes whose names the table has already */
-    private TempTable withIndexes(TableDraft draft, TempTable.OnCommit onCommit, List<TempTable.Index> own) {
-        TempTable table = draft.table(onCommit);
-        Set<String> reusable = own.stream().map(TempTable.Index::name).collect(Collectors.toCollection(HashSet::new));
+    private TableDefinition withIndexes(TableDraft draft, TableDefinition.OnCommit onCommit, List<TableDefinition.Index> own) {
+        TableDefinition table = draft.table(onCommit);
+        Set<String> reusable = own.stream().map(TableDefinition.Index::name).collect(Collectors.toCollection(HashSet::new));
         for (RelationStatement.IndexSpec key : draft.keys()) {
             table = withIndex(table, key, reusable.remove(key.name()));
         }
@@ -126,7 +125,7 @@ final class TempCommands {
      * @param schema has the table without rows
      * @param query computes its rows from the old table
      */
-    record Altered(TempSchema schema, TempTable table, String query) {}
+    record Altered(TempSchema schema, TableDefinition table, String query) {}
 
     /** Returns null if the table does not exist and that is no error. */
     @Nullable
@@ -135,10 +134,10 @@ final class TempCommands {
         if (statement.ifExists() && !isTemporary(statement.name()) && !isBuiltIn(statement.name())) {
             return null;
         }
-        TempTable old = table(schema, statement.name()).table();
+        TableDefinition old = table(schema, statement.name()).table();
         TableDraft draft = TableDraft.of(old, plans);
         statement.alterations().forEach(draft::apply);
-        TempTable table = withIndexes(draft, old.onCommit(), old.indexes());
+        TableDefinition table = withIndexes(draft, old.onCommit(), old.indexes());
         if (!table.name().equals(old.name())) {
             isNew(table.name(), false);
             List<TempSequence> sequences = schema.sequencesOf(old.name());
@@ -147,7 +146,7 @@ final class TempCommands {
                 schema = schema.with(sequence.ownedBy(table.name()));
             }
         }
-        String query = "SELECT " + draft.sources() + " FROM " + TempTable.SCHEMA + "."
+        String query = "SELECT " + draft.sources() + " FROM " + TableDefinition.TEMP_SCHEMA + "."
                 + CopyStatement.quoted(old.name());
         if (!plans.prepare(query, List.of()).parameters().isEmpty()) {
             throw SqlState.UNDEFINED_PARAMETER.failure("ALTER TABLE cannot have parameters");
@@ -157,10 +156,10 @@ final class TempCommands {
 
     /** Returns the empty table for CREATE TABLE AS. Its columns have no lengths or constraints. */
     TempRows create(RelationStatement.CreateTableAs statement, List<Column> result) {
-        return tables.create(new TempTable(statement.name(),
+        return tables.create(TableDefinition.plain(statement.name(),
                 renamed(result, statement.columns()).stream()
                         .map(column -> TableColumn.of(column.label(), storable(column), 0, 0, true)).toList(),
-                Map.of(), List.of(), statement.onCommit(), Set.of()));
+                statement.onCommit()));
     }
 
     static Column.Type storable(Column column) {
@@ -185,7 +184,7 @@ final class TempCommands {
     }
 
     static void requireDistinct(List<String> names) {
-        Set<String> seen = new HashSet<>(Set.of(TempTable.ROW_NUMBER));
+        Set<String> seen = new HashSet<>(Set.of(TableDefinition.ROW_NUMBER));
         for (String name : names) {
             if (!seen.add(name)) {
                 throw SqlState.DUPLICATE_COLUMN.failure("column \"" + name + "\" specified more than once");
@@ -193,7 +192,7 @@ final class TempCommands {
         }
     }
 
-    private TempTable withIndex(TempTable table, RelationStatement.IndexSpec spec, boolean keepsName) {
+    private TableDefinition withIndex(TableDefinition table, RelationStatement.IndexSpec spec, boolean keepsName) {
         List<Integer> columns = new ArrayList<>();
         for (String name : spec.columns()) {
             int column = table.columnNames().indexOf(name);
@@ -219,12 +218,13 @@ final class TempCommands {
         for (int i = 1; !keepsName && (!isNew(name, spec.name() == null) || hasIndex(table, name)); i++) {
             name = stem + i;
         }
-        List<TempTable.Index> indexes = new ArrayList<>(table.indexes());
-        indexes.add(new TempTable.Index(name, List.copyOf(columns), spec.unique(), spec.primary()));
+        List<TableDefinition.Index> indexes = new ArrayList<>(table.indexes());
+        indexes.add(new TableDefinition.Index(table.nextId(), name, List.copyOf(columns), List.of(), spec.unique(), spec.primary(),
+                spec.primary()));
         return table.withIndexes(indexes);
     }
 
-    private static boolean hasIndex(TempTable table, String name) {
+    private static boolean hasIndex(TableDefinition table, String name) {
         return table.indexes().stream().anyMatch(index -> index.name().equals(name));
     }
 
@@ -247,7 +247,7 @@ final class TempCommands {
     TempSchema drop(IndexStatement.Drop drop) {
         TempSchema schema = tables.current();
         for (String name : drop.names()) {
-            TempTable table = schema.definitions().tableOfIndex(name).orElseThrow(() -> SqlState.UNDEFINED_OBJECT
+            TableDefinition table = schema.definitions().tableOfIndex(name).orElseThrow(() -> SqlState.UNDEFINED_OBJECT
                     .failure("DROP INDEX cannot mix temporary and other indexes: index \"" + name
                             + "\" is not an index of a temporary table; drop it in a separate statement"));
             if (table.indexes().stream().anyMatch(index -> index.primary() && index.name().equals(name))) {
@@ -259,7 +259,7 @@ final class TempCommands {
         return schema;
     }
 
-    private TempRows redefined(TempRows rows, TempTable table) {
+    private TempRows redefined(TempRows rows, TableDefinition table) {
         return table.uniqueIndexes().equals(rows.table().uniqueIndexes())
                 ? new TempRows(table, rows.storage(), rows.end(), rows.deleted(), rows.size())
                 : tables.rewrite(rows, table);

@@ -5,7 +5,7 @@ import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.MemoryBudget;
@@ -88,7 +88,7 @@ final class TempTables implements AutoCloseable {
     }
 
     /** Creates an empty table. Its storage is released unless {@link #set} installs it. */
-    TempRows create(TempTable table) {
+    TempRows create(TableDefinition table) {
         TempStorage storage = new TempStorage(table, new RowLog(scratch, tails), this::charge);
         storages.add(storage);
         return TempRows.empty(table, storage);
@@ -109,7 +109,7 @@ final class TempTables implements AutoCloseable {
     }
 
     /** Copies the rows into new storage, which builds the unique indexes of {@code table}. */
-    TempRows rewrite(TempRows rows, TempTable table) {
+    TempRows rewrite(TempRows rows, TableDefinition table) {
         TempWriter writer = new TempWriter(create(table));
         RowLog.Reader reader = rows.reader(null);
         for (int number = rows.nextNumber(0); number >= 0; number = rows.nextNumber(number + 1)) {

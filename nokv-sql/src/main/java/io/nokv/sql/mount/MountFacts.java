@@ -1,8 +1,8 @@
 package io.nokv.sql.mount;
 
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableFunction;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
@@ -255,7 +255,7 @@ final class MountFacts {
 
     private List<Field> table(TableScan scan) {
         Catalog.CatalogTable table = scan.getTable().unwrap(Catalog.CatalogTable.class);
-        List<Field> round = table == null && scan.getTable().unwrap(TempTable.Relation.class) == null
+        List<Field> round = table == null && scan.getTable().unwrap(TableDefinition.Relation.class) == null
                 ? recursive.get(Util.last(scan.getTable().getQualifiedName()))
                 : null;
         if (round != null) {

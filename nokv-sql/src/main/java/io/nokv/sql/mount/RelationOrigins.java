@@ -2,7 +2,7 @@ package io.nokv.sql.mount;
 
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.unnest.Unnest;
@@ -128,13 +128,13 @@ final class RelationOrigins {
 
     private Rows table(TableScan scan, Context context) {
         Catalog.CatalogTable table = scan.getTable().unwrap(Catalog.CatalogTable.class);
-        Rows round = table == null && scan.getTable().unwrap(TempTable.Relation.class) == null
+        Rows round = table == null && scan.getTable().unwrap(TableDefinition.Relation.class) == null
                 ? workTables.get(Util.last(scan.getTable().getQualifiedName()))
                 : null;
         if (round != null) {
             return round;
         }
-        if (scan.getTable().unwrap(TempTable.Relation.class) != null) {
+        if (scan.getTable().unwrap(TableDefinition.Relation.class) != null) {
             // Like literals, the values of a temporary table are valid in every mount.
             return new Rows(scan.getRowType().getFieldList().stream()
                     .map(field -> Value.plain(analysis.column(SqlTypeUtil.inCharFamily(field.getType())))).toList(),

@@ -1,7 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.NamespaceTable;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import java.util.List;
 
 /**
@@ -15,9 +15,9 @@ import java.util.List;
  * @param conflict null without ON CONFLICT
  * @param actions those of a MERGE, whose given columns make up {@code given}. The last column of the query has the index of the row's action, or NULL.
  */
-public record Change(Verb verb, NamespaceTable table, TempTable temporary, List<String> known, List<String> given,
+public record Change(Verb verb, NamespaceTable table, TableDefinition temporary, List<String> known, List<String> given,
         boolean joined, Conflict conflict, List<Action> actions) {
-    public Change(Verb verb, NamespaceTable table, TempTable temporary, List<String> known, List<String> given,
+    public Change(Verb verb, NamespaceTable table, TableDefinition temporary, List<String> known, List<String> given,
             boolean joined, Conflict conflict) {
         this(verb, table, temporary, known, given, joined, conflict, List.of());
     }

@@ -1,6 +1,6 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,14 +46,14 @@ public record ChangeInWith(SqlNodeList items, int index, ParsedStatement.Planned
     }
 
     /** Replaces the change with a query of the table that holds its result, and gives the columns these names. */
-    public void readFrom(TempTable result, List<String> names) {
+    public void readFrom(TableDefinition result, List<String> names) {
         SqlParserPos position = item().getParserPosition();
         List<SqlNode> columns = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             columns.add(as(new SqlIdentifier(result.columns().get(i).name(), position), names.get(i)));
         }
         item().query = ChangeRewriter.select(position, columns,
-                new SqlIdentifier(List.of(TempTable.Form.RETURNED.schema(), result.name()), position), null);
+                new SqlIdentifier(List.of(TableDefinition.Form.RETURNED.schema(), result.name()), position), null);
     }
 
     /** Replaces a change that has no RETURNING clause. */

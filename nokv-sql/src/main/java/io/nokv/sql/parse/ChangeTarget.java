@@ -7,7 +7,7 @@ import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.ContentColumn;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ final class ChangeTarget {
     private final SqlIdentifier name;
     private final SqlIdentifier alias;
     private final RelationResolver relations;
-    private final @Nullable TempTable temporary;
+    private final @Nullable TableDefinition temporary;
     private final @Nullable NamespaceTable table;
     private boolean overridesIdentity;
 
@@ -89,7 +89,7 @@ final class ChangeTarget {
     }
 
     @Nullable
-    TempTable temporary() {
+    TableDefinition temporary() {
         return temporary;
     }
 
@@ -121,7 +121,7 @@ final class ChangeTarget {
     /** Returns the FROM item that finds the rows. With its schema, it cannot be hidden by an item of WITH. */
     SqlNode scan() {
         return in(temporary != null
-                ? TempTable.Form.NUMBERED.schema()
+                ? TableDefinition.Form.NUMBERED.schema()
                 : isOfAllMounts() ? Catalog.ALL_MOUNTS : Catalog.SCHEMA);
     }
 
@@ -135,7 +135,7 @@ final class ChangeTarget {
     Change change(Change.Verb verb, List<TableColumn> given, boolean joined) {
         List<String> known = new ArrayList<>(table == null ? names(columns()) : ChangeRules.known(table));
         if (table == null) {
-            known.add(TempTable.ROW_NUMBER);
+            known.add(TableDefinition.ROW_NUMBER);
         } else if (names(given).contains("xattrs")) {
             known.add("xattrs");
         }

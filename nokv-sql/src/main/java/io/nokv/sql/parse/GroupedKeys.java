@@ -1,7 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -97,7 +97,7 @@ final class GroupedKeys {
 
     /** The key of a table in the session's mount does not need the mount. */
     private static List<String> primaryKey(@Nullable SqlValidatorTable table) {
-        TempTable.Relation temporary = table == null ? null : table.unwrap(TempTable.Relation.class);
+        TableDefinition.Relation temporary = table == null ? null : table.unwrap(TableDefinition.Relation.class);
         if (temporary != null) {
             return temporary.table().shown().primaryKey();
         }

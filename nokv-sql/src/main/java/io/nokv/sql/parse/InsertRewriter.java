@@ -1,7 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class InsertRewriter {
             written = written.subList(0, Math.min(written.size(), width(source)));
         }
         List<TableColumn> columns = new ArrayList<>(written);
-        TempTable table = target.temporary();
+        TableDefinition table = target.temporary();
         if (table != null) {
             columns.addAll(table.columns().stream()
                     .filter(column -> table.defaults().containsKey(column.name()) && !columns.contains(column))

@@ -2,7 +2,7 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ChangeClauses.Match;
 import io.nokv.sql.parse.ChangeClauses.When;
@@ -153,7 +153,7 @@ final class MergeRewriter {
 
     /** Each call returns a tree of its own. The clause's condition is evaluated only for rows of its kind. */
     private SqlNode applies(When when) {
-        SqlNode inTarget = target.column(target.temporary() == null ? "mount" : TempTable.ROW_NUMBER);
+        SqlNode inTarget = target.column(target.temporary() == null ? "mount" : TableDefinition.ROW_NUMBER);
         SqlNode inSource = new SqlIdentifier(List.of(IN_SOURCE, IN_SOURCE), pos);
         SqlNode kind = switch (when.match()) {
             case NOT_MATCHED_BY_TARGET -> SqlStdOperatorTable.IS_NULL.createCall(pos, inTarget);

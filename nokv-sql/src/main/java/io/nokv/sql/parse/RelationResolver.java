@@ -1,6 +1,6 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlNode;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ public interface RelationResolver {
 
     /** Returns the temporary table with this name, or null if there is none. Fails with 0A000 for a view. */
     @Nullable
-    TempTable target(SqlIdentifier name);
+    TableDefinition target(SqlIdentifier name);
 
     /** Parses the text of an expression. */
     SqlNode expression(String text);

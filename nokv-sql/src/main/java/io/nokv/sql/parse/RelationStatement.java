@@ -2,7 +2,7 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.SequenceDefinition;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ public sealed interface RelationStatement extends ParsedStatement {
      */
     record Name(@Nullable String schema, String name) {
         public boolean mayBeTemporary() {
-            return schema == null || schema.equals(TempTable.SCHEMA);
+            return schema == null || schema.equals(TableDefinition.TEMP_SCHEMA);
         }
 
         public boolean mayBeStored() {
@@ -40,7 +40,7 @@ public sealed interface RelationStatement extends ParsedStatement {
     record IndexSpec(@Nullable String name, List<String> columns, boolean unique, boolean primary) {}
 
     record CreateTable(String name, boolean ifNotExists, List<ColumnSpec> columns, List<IndexSpec> keys,
-            TempTable.OnCommit onCommit, @Nullable Like like) implements RelationStatement {
+            TableDefinition.OnCommit onCommit, @Nullable Like like) implements RelationStatement {
         @Override
         public String tag() {
             return "CREATE TABLE";
@@ -59,7 +59,7 @@ public sealed interface RelationStatement extends ParsedStatement {
     }
 
     /** CREATE TABLE AS. {@code columns} rename the first columns of the query. */
-    record CreateTableAs(String name, boolean ifNotExists, List<String> columns, TempTable.OnCommit onCommit,
+    record CreateTableAs(String name, boolean ifNotExists, List<String> columns, TableDefinition.OnCommit onCommit,
             String query, boolean withData) implements RelationStatement {
         @Override
         public String tag() {

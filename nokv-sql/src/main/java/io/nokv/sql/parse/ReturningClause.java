@@ -4,7 +4,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.typing.TypedCall;
@@ -59,7 +59,7 @@ public final class ReturningClause {
         query.setSelectList(withParameters(parsed, target, parameters + VERB, joined));
         NamespaceTable table = target.table();
         if (table == null) {
-            query.setFrom(target.in(TempTable.Form.CURRENT.schema()));
+            query.setFrom(target.in(TableDefinition.Form.CURRENT.schema()));
             return new ChangeRewriter.Rewritten(new TreeRewriter(List.of()).rewrite(query), null, null);
         }
         if (table.changesAtOnce()) {

@@ -2,7 +2,7 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.composite.WholeRows;
 import io.nokv.sql.error.SqlState;
@@ -59,13 +59,13 @@ public final class SqlGrammar {
         this.catalog = reader(root);
     }
 
-    private SqlGrammar(SqlGrammar shared, Collection<TempTable> temporary, List<TempTable.Relation> returned) {
+    private SqlGrammar(SqlGrammar shared, Collection<TableDefinition> temporary, List<TableDefinition.Relation> returned) {
         this.types = shared.types;
         this.catalog = reader(Catalog.withTemporary(shared.catalog.getRootSchema(), temporary, returned));
     }
 
     /** Returns a grammar whose catalog also has these temporary tables, and these results of changes in WITH. */
-    public SqlGrammar with(Collection<TempTable> temporary, List<TempTable.Relation> returned) {
+    public SqlGrammar with(Collection<TableDefinition> temporary, List<TableDefinition.Relation> returned) {
         return temporary.isEmpty() && returned.isEmpty() ? this : new SqlGrammar(this, temporary, returned);
     }
 

@@ -6,9 +6,9 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.pgcatalog.Relation.Access;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
@@ -62,7 +62,7 @@ final class Relations {
         }
         views.forEach(view -> all.add(view(Schema.NOKV, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
-        for (TempTable table : temporary.tables().values()) {
+        for (TableDefinition table : temporary.tables().values()) {
             Relation relation = new Relation(oids.next(key(Schema.PG_TEMP, table.name())), Schema.PG_TEMP, table.name(),
                     Kind.TABLE, null,
                     attributes(table.columns(), column -> table.defaults().get(column.name())),

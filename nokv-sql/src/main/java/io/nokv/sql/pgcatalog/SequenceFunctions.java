@@ -5,7 +5,7 @@ import static io.nokv.sql.api.Column.Type.BOOLEAN;
 import static io.nokv.sql.api.Column.Type.TEXT;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempSequence;
@@ -36,12 +36,12 @@ public final class SequenceFunctions {
     /** Returns the name of the sequence that fills a column, or null. */
     static @Nullable String ofColumn(CatalogSnapshot catalog, String table, String column) {
         TempSchema schema = catalog.execution().terms().workspace().temporary();
-        TempTable found = schema.definitions().tables().get(unqualified(table));
+        TableDefinition found = schema.definitions().tables().get(unqualified(table));
         return found == null
                 ? null
                 : schema.sequencesOf(found.name()).stream().map(each -> each.definition().name())
                         .filter(name -> nextValueOf(name).equals(found.defaults().get(column)))
-                        .map(name -> TempTable.SCHEMA + "." + Identifiers.quote(name)).findFirst().orElse(null);
+                        .map(name -> TableDefinition.TEMP_SCHEMA + "." + Identifiers.quote(name)).findFirst().orElse(null);
     }
 
     private static TempSequence sequence(CatalogSnapshot catalog, String written) {
@@ -58,7 +58,7 @@ public final class SequenceFunctions {
 
     private static String unqualified(String written) {
         String name = written.strip().toLowerCase(Locale.ROOT);
-        name = name.startsWith(TempTable.SCHEMA + ".") ? name.substring(TempTable.SCHEMA.length() + 1) : name;
+        name = name.startsWith(TableDefinition.TEMP_SCHEMA + ".") ? name.substring(TableDefinition.TEMP_SCHEMA.length() + 1) : name;
         return name.length() > 1 && name.startsWith("\"") && name.endsWith("\"")
                 ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
                 : name;

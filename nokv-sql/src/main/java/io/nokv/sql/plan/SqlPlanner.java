@@ -3,8 +3,8 @@ package io.nokv.sql.plan;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableFunction;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.Changes;
 import io.nokv.sql.error.SqlErrors;
@@ -296,7 +296,7 @@ public final class SqlPlanner {
                     ? new ChangePart(change, query, ResultColumns.conform(row.plan.operator(), columns, row.type), true,
                             null)
                     : new ChangePart(change, query, row.plan.operator(), false,
-                            TempTable.Relation.returned(name.toLowerCase(Locale.ROOT),
+                            TableDefinition.Relation.returned(name.toLowerCase(Locale.ROOT),
                                     RelOptUtil.getFieldTypeList(row.type))),
                     rows, columns);
         }
@@ -363,7 +363,7 @@ public final class SqlPlanner {
 
         /** @param inputs the tables of the changes in WITH that it reads */
         private record Converted(PlanNode plan, Lowering lowering, RelDataType type, List<List<String>> origins,
-                boolean brief, Set<TempTable.Relation> inputs) {}
+                boolean brief, Set<TableDefinition.Relation> inputs) {}
 
         private Converted planned(ChangeRewriter.Rewritten rewritten) {
             GivenRows rows = rewritten.rows();

@@ -2,8 +2,8 @@ package io.nokv.sql.relation;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
@@ -154,9 +154,9 @@ public final class StatementRelations implements RelationResolver {
     }
 
     @Override
-    public @Nullable TempTable target(SqlIdentifier written) {
+    public @Nullable TableDefinition target(SqlIdentifier written) {
         RelationStatement.Name name = name(written);
-        TempTable table = name.mayBeTemporary() ? temporary.tables().get(name.name()) : null;
+        TableDefinition table = name.mayBeTemporary() ? temporary.tables().get(name.name()) : null;
         if (table == null && ((name.mayBeTemporary() && temporary.has(name.name())) || storedView(name) != null)) {
             throw SqlState.NOT_SUPPORTED
                     .failure("view " + name.name() + " is not updatable; change the underlying tables instead");
@@ -239,7 +239,7 @@ public final class StatementRelations implements RelationResolver {
             case SqlSnapshot snapshot -> {
                 visit(snapshot.getPeriod(), scope);
                 SqlNode table = source(snapshot.getTableRef(), scope);
-                if (!(table instanceof SqlIdentifier name) || TempTable.SCHEMA.equals(name(name).schema())) {
+                if (!(table instanceof SqlIdentifier name) || TableDefinition.TEMP_SCHEMA.equals(name(name).schema())) {
                     throw SqlState.NOT_SUPPORTED.failure(
                             "AS OF applies only to built-in tables such as files, not to " + snapshot.getTableRef());
                 }
@@ -272,7 +272,7 @@ public final class StatementRelations implements RelationResolver {
             ViewDefinition view = temporary.views().get(name.name());
             return view != null
                     ? expand(view, new Scope(Map.of(), false, scope.depth + 1), written.getParserPosition())
-                    : new SqlIdentifier(List.of(TempTable.SCHEMA, name.name()), written.getParserPosition());
+                    : new SqlIdentifier(List.of(TableDefinition.TEMP_SCHEMA, name.name()), written.getParserPosition());
         }
         ViewDefinition view = storedView(name);
         if (view != null) {

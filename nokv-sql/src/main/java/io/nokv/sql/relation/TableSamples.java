@@ -2,10 +2,10 @@ package io.nokv.sql.relation;
 
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.TempTable;
-import io.nokv.sql.error.SqlState;
 import io.nokv.sql.dataset.DatasetFunctions;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +42,11 @@ final class TableSamples {
         List<SqlNode> items = List.of(SqlIdentifier.star(position));
         SqlNode from = source;
         List<String> key;
-        TempTable own = temporary.tables().get(names.getLast());
-        if (names.getFirst().equals(TempTable.SCHEMA) && own != null) {
+        TableDefinition own = temporary.tables().get(names.getLast());
+        if (names.getFirst().equals(TableDefinition.TEMP_SCHEMA) && own != null) {
             items = own.columnNames().stream().<SqlNode>map(column -> new SqlIdentifier(column, position)).toList();
-            from = new SqlIdentifier(List.of(TempTable.Form.NUMBERED.schema(), own.name()), position);
-            key = List.of(TempTable.ROW_NUMBER);
+            from = new SqlIdentifier(List.of(TableDefinition.Form.NUMBERED.schema(), own.name()), position);
+            key = List.of(TableDefinition.ROW_NUMBER);
         } else {
             NamespaceTable found = Stream.of(NamespaceTable.values())
                     .filter(each -> each.tableName().equalsIgnoreCase(names.getLast())).findFirst()

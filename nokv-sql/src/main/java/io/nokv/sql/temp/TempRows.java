@@ -1,6 +1,6 @@
 package io.nokv.sql.temp;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import java.util.BitSet;
@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param deleted the numbers below {@code end} that do not; it is never modified
  * @param size the number of rows
  */
-public record TempRows(TempTable table, TempStorage storage, int end, BitSet deleted, int size) {
+public record TempRows(TableDefinition table, TempStorage storage, int end, BitSet deleted, int size) {
     /** A log is rewritten once this many more of its rows are dead than live. */
     private static final int MAX_SURPLUS = 4_096;
 
-    public static TempRows empty(TempTable table, TempStorage storage) {
+    public static TempRows empty(TableDefinition table, TempStorage storage) {
         return new TempRows(table, storage, 0, new BitSet(0), 0);
     }
 

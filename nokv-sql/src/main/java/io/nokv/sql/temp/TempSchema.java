@@ -1,7 +1,7 @@
 package io.nokv.sql.temp;
 
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +22,7 @@ public record TempSchema(TempDefinitions definitions, Map<String, TempRows> tabl
 
     /** Adds or replaces a table. */
     public TempSchema with(TempRows rows) {
-        TempTable table = rows.table();
+        TableDefinition table = rows.table();
         return new TempSchema(table.equals(definitions.tables().get(table.name()))
                 ? definitions
                 : new TempDefinitions(changed(definitions.tables(), table.name(), table), definitions.views()),

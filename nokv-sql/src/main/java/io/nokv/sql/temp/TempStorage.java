@@ -1,6 +1,6 @@
 package io.nokv.sql.temp;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.scratch.RowLog;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -11,12 +11,12 @@ public final class TempStorage implements AutoCloseable {
     private static final int COLUMN_BYTES = 120;
 
     final RowLog log;
-    /** One for each of {@link TempTable#uniqueIndexes}. */
+    /** One for each of {@link TableDefinition#uniqueIndexes}. */
     final List<KeyIndex> indexes;
     private final Runnable releaseDefinition;
 
     /** @param memory receives each change of the size of the definition and the indexes in bytes, and throws to prevent growth */
-    public TempStorage(TempTable table, RowLog log, LongConsumer memory) {
+    public TempStorage(TableDefinition table, RowLog log, LongConsumer memory) {
         long definitionBytes = TABLE_BYTES
                 + table.columns().stream().mapToLong(column -> COLUMN_BYTES + column.name().length()).sum();
         memory.accept(definitionBytes);

@@ -2,7 +2,7 @@ package io.nokv.sql.temp;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The builder of a temporary table's next version. It enforces the constraints. If it is abandoned, it leaves only dead rows in the log. */
 public final class TempWriter {
     private final TempRows base;
-    private final TempTable table;
+    private final TableDefinition table;
     private final RowLog log;
     private final RowLog.Reader reader;
     private @Nullable BitSet deleted;
@@ -133,7 +133,7 @@ public final class TempWriter {
         size++;
     }
 
-    private SqlFailure duplicate(TempTable.Index index, Object[] row) {
+    private SqlFailure duplicate(TableDefinition.Index index, Object[] row) {
         return SqlState.ALREADY_EXISTS
                 .failure("duplicate key value violates unique constraint \"" + index.name() + "\": "
                         + index.columns().stream().map(at -> {

@@ -1,6 +1,6 @@
 package io.nokv.sql.exec.scan;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class TempScan implements StreamingOperator {
     private static final int PARTS = 16;
 
-    private final TempTable.Relation relation;
+    private final TableDefinition.Relation relation;
     private final @Nullable BitSet wanted;
     private final @Nullable Key key;
 
@@ -30,28 +30,28 @@ public final class TempScan implements StreamingOperator {
     public record Key(int index, List<Expr> values) {}
 
     /** @param wanted the columns that are used, including those of the key; null for all */
-    public TempScan(TempTable.Relation relation, @Nullable BitSet wanted, @Nullable Key key) {
+    public TempScan(TableDefinition.Relation relation, @Nullable BitSet wanted, @Nullable Key key) {
         this.relation = relation;
         this.wanted = wanted;
         this.key = key;
     }
 
-    /** Returns the modifiable list of rows that {@link TempTable.Form#CURRENT} has in an execution. */
+    /** Returns the modifiable list of rows that {@link TableDefinition.Form#CURRENT} has in an execution. */
     public static List<Object[]> current(Execution x) {
-        return x.memos().stateOf(TempTable.Form.CURRENT, ArrayList::new);
+        return x.memos().stateOf(TableDefinition.Form.CURRENT, ArrayList::new);
     }
 
-    /** Sets the rows that a table of the form {@link TempTable.Form#RETURNED} has in an execution. */
-    public static void provide(Execution x, TempTable.Relation table, Operator rows) {
+    /** Sets the rows that a table of the form {@link TableDefinition.Form#RETURNED} has in an execution. */
+    public static void provide(Execution x, TableDefinition.Relation table, Operator rows) {
         x.memos().stateOf(table, () -> rows);
     }
 
     @Override
     public Cursor open(Execution x, ReadRequest request) {
-        if (relation.form() == TempTable.Form.CURRENT) {
+        if (relation.form() == TableDefinition.Form.CURRENT) {
             return Cursor.of(current(x));
         }
-        if (relation.form() == TempTable.Form.RETURNED) {
+        if (relation.form() == TableDefinition.Form.RETURNED) {
             return x.memos().<Operator>stateOf(relation, () -> {
                 throw new IllegalStateException("a change in WITH has not run before its reader");
             }).open(x);
@@ -118,7 +118,7 @@ public final class TempScan implements StreamingOperator {
 
     private Object[] read(RowLog.Reader reader, int number) {
         Object[] row = reader.get(number);
-        if (relation.form() == TempTable.Form.NUMBERED) {
+        if (relation.form() == TableDefinition.Form.NUMBERED) {
             row = Arrays.copyOf(row, row.length + 1);
             row[row.length - 1] = number;
         }

@@ -2,7 +2,7 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.IndexDefinition;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationStatement;
@@ -56,7 +56,7 @@ final class IndexStatementParser {
         in.expect("ON");
         in.acceptUnlisted("ONLY");
         RelationStatement.Name table = RelationStatementParser.name(in);
-        boolean ofXattrs = table.name().equals("xattrs") && !TempTable.SCHEMA.equals(table.schema());
+        boolean ofXattrs = table.name().equals("xattrs") && !TableDefinition.TEMP_SCHEMA.equals(table.schema());
         if ((ofXattrs && unique) || (in.accept("USING") && !in.name().equals("btree"))) {
             throw unsupported();
         }
@@ -84,7 +84,7 @@ final class IndexStatementParser {
             boolean unique) {
         List<IndexDefinition.Key> keys = in.list(this::keyColumn);
         boolean ofEntries = Set.of("files", "entries", "dentries").contains(table.name())
-                && !TempTable.SCHEMA.equals(table.schema());
+                && !TableDefinition.TEMP_SCHEMA.equals(table.schema());
         Map<String, String> equalities = new HashMap<>();
         if (!in.accept(")")) {
             throw unsupported();

@@ -1,7 +1,7 @@
 package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.catalog.SequenceDefinition;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.RelationStatement;
@@ -261,7 +261,7 @@ final class RelationStatementParser {
     private String newName() {
         SqlParserPos start = in.position();
         RelationStatement.Name name = name(in);
-        temporary |= TempTable.SCHEMA.equals(name.schema());
+        temporary |= TableDefinition.TEMP_SCHEMA.equals(name.schema());
         if (temporary ? !name.mayBeTemporary() : !name.mayBeStored()) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure("cannot create a " + (temporary ? "temporary " : "")
                     + "relation in schema " + name.schema() + "; omit the schema name", start);
@@ -298,7 +298,7 @@ final class RelationStatementParser {
         String name = temporaryName("CREATE TABLE", "CREATE TEMP TABLE", start);
         if (!in.is("(") || in.is(2, ",") || in.is(2, ")")) {
             List<String> columns = in.is("(") ? columns() : List.of();
-            TempTable.OnCommit onCommit = onCommit();
+            TableDefinition.OnCommit onCommit = onCommit();
             in.expect("AS");
             Token first = in.peek();
             SqlNode tree = new QueryParser(in).statement(null).tree();
@@ -418,14 +418,14 @@ final class RelationStatementParser {
         return in.nameList().stream().map(name -> lower(((SqlIdentifier) name).getSimple())).toList();
     }
 
-    private TempTable.OnCommit onCommit() {
+    private TableDefinition.OnCommit onCommit() {
         if (!in.accept("ON", "COMMIT") || in.accept("PRESERVE", "ROWS")) {
-            return TempTable.OnCommit.PRESERVE_ROWS;
+            return TableDefinition.OnCommit.PRESERVE_ROWS;
         }
         if (in.accept("DELETE", "ROWS")) {
-            return TempTable.OnCommit.DELETE_ROWS;
+            return TableDefinition.OnCommit.DELETE_ROWS;
         }
         in.expect("DROP");
-        return TempTable.OnCommit.DROP;
+        return TableDefinition.OnCommit.DROP;
     }
 }

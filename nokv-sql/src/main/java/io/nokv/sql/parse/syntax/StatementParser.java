@@ -2,7 +2,7 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ExplainOptions;
@@ -169,7 +169,7 @@ public final class StatementParser {
         for (int at = into.start() + shift; at < into.end() + shift; at++) {
             query.setCharAt(at, query.charAt(at) == '\n' ? '\n' : ' ');
         }
-        return new RelationStatement.CreateTableAs(into.table(), false, List.of(), TempTable.OnCommit.PRESERVE_ROWS,
+        return new RelationStatement.CreateTableAs(into.table(), false, List.of(), TableDefinition.OnCommit.PRESERVE_ROWS,
                 query.toString(), true);
     }
 

@@ -1,7 +1,7 @@
 package io.nokv.sql.plan.convert;
 
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.parse.MaterializedName;
@@ -50,13 +50,13 @@ public final class WithQueries {
     }
 
     /** Returns the results of changes in WITH that a converted query reads. */
-    public static Set<TempTable.Relation> changesReadBy(RelNode query) {
-        Set<TempTable.Relation> read = new HashSet<>();
+    public static Set<TableDefinition.Relation> changesReadBy(RelNode query) {
+        Set<TableDefinition.Relation> read = new HashSet<>();
         Volatility.walk(query, rel -> {
-            TempTable.Relation table = rel instanceof TableScan scan
-                    ? scan.getTable().unwrap(TempTable.Relation.class)
+            TableDefinition.Relation table = rel instanceof TableScan scan
+                    ? scan.getTable().unwrap(TableDefinition.Relation.class)
                     : null;
-            if (table != null && table.form() == TempTable.Form.RETURNED) {
+            if (table != null && table.form() == TableDefinition.Form.RETURNED) {
                 read.add(table);
             }
             return true;

@@ -1,6 +1,6 @@
 package io.nokv.sql.plan.physical;
 
-import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.scan.TempScan;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.plan.condition.TableConditions;
@@ -20,7 +20,7 @@ final class TempLowering {
     private TempLowering() {}
 
     static boolean applies(TableScan scan) {
-        return scan.getTable().unwrap(TempTable.Relation.class) != null;
+        return scan.getTable().unwrap(TableDefinition.Relation.class) != null;
     }
 
     /**
@@ -29,8 +29,8 @@ final class TempLowering {
      * @param needed null for all columns
      */
     static PlanNode lower(TableScan scan, List<RexNode> conditions, @Nullable ImmutableBitSet needed) {
-        TempTable.Relation relation = scan.getTable().unwrapOrThrow(TempTable.Relation.class);
-        List<TempTable.Index> indexes = relation.table().uniqueIndexes();
+        TableDefinition.Relation relation = scan.getTable().unwrapOrThrow(TableDefinition.Relation.class);
+        List<TableDefinition.Index> indexes = relation.table().uniqueIndexes();
         TableConditions analyzed = TableConditions.analyze(scan.getRowType(), conditions, 0);
         TempScan.Key key = null;
         String detail = relation.table().name();

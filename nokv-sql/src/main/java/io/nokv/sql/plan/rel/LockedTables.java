@@ -4,8 +4,8 @@ import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableFunction;
-import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.LockingClauses;
@@ -151,7 +151,7 @@ public final class LockedTables {
         if (nullable) {
             throw notApplicable(clauses.getFirst(), "the nullable side of an outer join");
         }
-        if (table.unwrap(TempTable.Relation.class) != null) {
+        if (table.unwrap(TableDefinition.Relation.class) != null) {
             // No other session sees its rows.
             return true;
         }

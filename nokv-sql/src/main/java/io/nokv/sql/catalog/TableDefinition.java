@@ -1,0 +1,217 @@
+package io.nokv.sql.catalog;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlCatalog;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.schema.impl.AbstractTable;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The definition of a temporary or permanent table. Immutable. Names are matched without regard to case, and shown as they were quoted.
+ *
+ * @param name in lower case
+ * @param label the name as the catalogs show it
+ * @param comment the text of COMMENT ON TABLE, or empty; the comment of a column is its {@link TableColumn#remarks}
+ * @param fields one for each of {@code columns}, in the same order
+ * @param nextId the ID of the next column or index; IDs start at 1 and are never reused
+ * @param stored null for a temporary table
+ */
+public record TableDefinition(String name, String label, String comment, List<TableColumn> columns,
+        List<Field> fields, List<Index> indexes, List<Check> checks, OnCommit onCommit, int nextId, @Nullable Stored stored) {
+    /** The schema of temporary tables and views. */
+    public static final String TEMP_SCHEMA = "pg_temp";
+    /** The extra last column of {@link Form#NUMBERED}. */
+    public static final String ROW_NUMBER = "nokv_row_number";
+
+    /** The fate of a temporary table when a transaction commits. */
+    public enum OnCommit {
+        PRESERVE_ROWS, DELETE_ROWS, DROP
+    }
+
+    /** The kind of an identity column. A serial column has a sequence, but is not an identity column. */
+    public enum Identity {
+        NONE, BY_DEFAULT, ALWAYS
+    }
+
+    /**
+     * The place of a permanent table in the namespace.
+     *
+     * @param id stays the same for the life of the table
+     * @param storage the ID of its rows, which changes when TRUNCATE or ALTER TABLE replaces them
+     */
+    public record Stored(String mount, long id, long storage, String owner) {}
+
+    /**
+     * The properties of a column other than its type.
+     *
+     * @param id identifies the column in stored rows
+     * @param label the name as results and catalogs show it
+     * @param initial the text of the default expression; a call of {@code nextval} if the column has a sequence
+     * @param missing the value in rows that were stored before the column was added, in PostgreSQL's text form in UTC; null for NULL
+     * @param sequence null unless it is a serial or identity column
+     */
+    public record Field(int id, String label, @Nullable String initial, @Nullable String missing, Identity identity,
+            @Nullable SequenceDefinition sequence) {}
+
+    /**
+     * An index, or a PRIMARY KEY or UNIQUE constraint. A temporary table builds only the unique ones. The primary key of a permanent table orders its rows.
+     *
+     * @param name as the catalogs show it
+     * @param columns positions in the table, from 0
+     * @param descending those of the columns that were declared DESC; only the catalogs use them
+     * @param constraint false if CREATE INDEX has made it
+     */
+    public record Index(int id, String name, List<Integer> columns, List<Integer> descending, boolean unique,
+            boolean primary, boolean constraint) {}
+
+    /**
+     * A CHECK constraint. A row violates it if the expression is false.
+     *
+     * @param name as the catalogs show it
+     * @param expression its text, with unqualified column names; it may end in a line comment
+     * @param columns the positions of the columns that it reads
+     */
+    public record Check(String name, String expression, List<Integer> columns) {}
+
+    /** The ways in which a plan reads the table. Each has a schema in the planner's catalog. */
+    public enum Form {
+        ROWS(TEMP_SCHEMA),
+        /** The rows with their numbers, by which a change deletes them. */
+        NUMBERED("nokv_numbered"),
+        /** Only the row that RETURNING is evaluated for. */
+        CURRENT("nokv_current"),
+        /** The rows that a change in WITH has returned. Such a table exists only within its statement. */
+        RETURNED("nokv_returned");
+
+        private final String schema;
+
+        Form(String schema) {
+            this.schema = schema;
+        }
+
+        public String schema() {
+            return schema;
+        }
+
+        /** Returns the schema that has this form of a table. A temporary and a permanent table can have the same name. */
+        public String schema(TableDefinition table) {
+            return table.isTemporary() ? schema : storedSchema();
+        }
+
+        String storedSchema() {
+            return "nokv_stored_" + name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public List<String> columnNames() {
+        return columns.stream().map(TableColumn::name).toList();
+    }
+
+    public List<Index> uniqueIndexes() {
+        return indexes.stream().filter(Index::unique).toList();
+    }
+
+    /** Returns the primary key, or null if the table has none. */
+    public @Nullable Index primaryKey() {
+        return indexes.stream().filter(Index::primary).findFirst().orElse(null);
+    }
+
+    public boolean isTemporary() {
+        return stored == null;
+    }
+
+    /** Returns the text of each default expression, by column name. */
+    public Map<String, String> defaults() {
+        Map<String, String> defaults = new TreeMap<>();
+        for (int i = 0; i < fields.size(); i++) {
+            String initial = fields.get(i).initial;
+            if (initial != null) {
+                defaults.put(columns.get(i).name(), initial);
+            }
+        }
+        return defaults;
+    }
+
+    /** Returns the names of the identity columns that a statement cannot assign. */
+    public Set<String> generatedAlways() {
+        return IntStream.range(0, fields.size()).filter(i -> fields.get(i).identity == Identity.ALWAYS)
+                .mapToObj(i -> columns.get(i).name()).collect(Collectors.toSet());
+    }
+
+    /** Creates a temporary table without defaults and constraints. */
+    public static TableDefinition plain(String name, List<TableColumn> columns, OnCommit onCommit) {
+        List<Field> fields = IntStream.range(0, columns.size())
+                .mapToObj(i -> new Field(i + 1, columns.get(i).name(), null, null, Identity.NONE, null)).toList();
+        return new TableDefinition(name, name, "", columns, fields, List.of(), List.of(), onCommit, columns.size() + 1,
+                null);
+    }
+
+    public TableDefinition withIndexes(List<Index> others) {
+        int next = others.stream().mapToInt(index -> index.id + 1).reduce(nextId, Math::max);
+        return new TableDefinition(name, label, comment, columns, fields, List.copyOf(others), checks, onCommit, next, stored);
+    }
+
+    public TableDefinition withStored(@Nullable Stored place) {
+        return new TableDefinition(name, label, comment, columns, fields, indexes, checks, onCommit, nextId, place);
+    }
+
+    /** Returns the table as JDBC's metadata describe it. */
+    public SqlCatalog.Table shown() {
+        return new SqlCatalog.Table(name, SqlCatalog.TEMPORARY_TABLE, "",
+                columns.stream().map(column -> column.shown(name)).toList(),
+                indexes.stream().filter(Index::primary).flatMap(index -> index.columns.stream())
+                        .map(column -> columns.get(column).name()).toList());
+    }
+
+    /** One form of a table in the planner's catalog. */
+    public static final class Relation extends AbstractTable {
+        private final TableDefinition table;
+        private final Form form;
+
+        /** The exact types of the columns, if a query has produced them. */
+        private final @Nullable List<RelDataType> computed;
+
+        Relation(TableDefinition table, Form form, @Nullable List<RelDataType> computed) {
+            this.table = table;
+            this.form = form;
+            this.computed = computed;
+        }
+
+        /** Creates the table for the result of a change in WITH. */
+        public static Relation returned(String name, List<RelDataType> types) {
+            List<TableColumn> columns = IntStream.range(0, types.size())
+                    .mapToObj(i -> TableColumn.of("nokv_" + i, Column.Type.NULL, 0, 0, true)).toList();
+            return new Relation(plain(name, columns, OnCommit.DROP), Form.RETURNED, types);
+        }
+
+        public TableDefinition table() {
+            return table;
+        }
+
+        public Form form() {
+            return form;
+        }
+
+        @Override
+        public RelDataType getRowType(RelDataTypeFactory types) {
+            if (computed != null) {
+                return types.createStructType(computed, table.columnNames());
+            }
+            RelDataTypeFactory.Builder row = types.builder();
+            table.columns.forEach(column -> row.add(column.name(), column.type(types)));
+            if (form == Form.NUMBERED) {
+                row.add(ROW_NUMBER, SqlTypeName.INTEGER);
+            }
+            return row.build();
+        }
+    }
+}
