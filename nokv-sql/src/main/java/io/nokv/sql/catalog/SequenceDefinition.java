@@ -1,15 +1,17 @@
 package io.nokv.sql.catalog;
 
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a temporary sequence.
+ * The definition of a temporary sequence, or of the sequence of a serial or identity column.
  *
  * @param owner the table whose serial or identity column it fills, and with which it is dropped
+ * @param first the first value since the sequence was created or restarted
  */
-public record SequenceDefinition(String name, @Nullable String owner, long start, long increment, long min, long max,
-        boolean cycles) {
+public record SequenceDefinition(String name, @Nullable String owner, long start, long first, long increment,
+        long min, long max, boolean cycles) {
     public SequenceDefinition {
         if (increment == 0) {
             throw SqlState.INVALID_PARAMETER.failure("INCREMENT must not be zero");
@@ -21,9 +23,39 @@ public record SequenceDefinition(String name, @Nullable String owner, long start
             throw SqlState.INVALID_PARAMETER.failure(
                     "START value (" + start + ") must be between MINVALUE (" + min + ") and MAXVALUE (" + max + ")");
         }
+        if (first < min || first > max) {
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "RESTART value (" + first + ") must be between MINVALUE (" + min + ") and MAXVALUE (" + max + ")");
+        }
+    }
+
+    public SequenceDefinition restartedAt(long value) {
+        return new SequenceDefinition(name, owner, start, value, increment, min, max, cycles);
+    }
+
+    /** Returns the value that follows {@code count} earlier ones. Fails with 2200H at the end of a sequence that does not cycle. */
+    public long valueAfter(long count) {
+        // The distances fit into an unsigned long.
+        long step = Math.abs(increment);
+        long stepsLeft = Long.divideUnsigned(increment > 0 ? max - first : first - min, step);
+        if (Long.compareUnsigned(count, stepsLeft) <= 0) {
+            return first + count * increment;
+        }
+        if (!cycles) {
+            throw exhausted();
+        }
+        long period = Long.divideUnsigned(max - min, step) + 1;
+        long steps = count - stepsLeft - 1;
+        return (increment > 0 ? min : max) + (period == 0 ? steps : Long.remainderUnsigned(steps, period)) * increment;
+    }
+
+    /** Returns the error at the end of the sequence. */
+    public SqlFailure exhausted() {
+        return SqlState.SEQUENCE_EXHAUSTED.failure("nextval: reached " + (increment > 0 ? "maximum" : "minimum")
+                + " value of sequence \"" + name + "\" (" + (increment > 0 ? max : min) + ")");
     }
 
     public SequenceDefinition ownedBy(String table, String newName) {
-        return new SequenceDefinition(newName, table, start, increment, min, max, cycles);
+        return new SequenceDefinition(newName, table, start, first, increment, min, max, cycles);
     }
 }

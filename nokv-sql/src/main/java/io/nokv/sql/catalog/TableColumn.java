@@ -68,6 +68,10 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
         return new TableColumn(name, type, precision, nullable, newRemarks, newReader, id, scale, isSystem);
     }
 
+    public TableColumn withRemarks(String newRemarks) {
+        return described(newRemarks, reader);
+    }
+
     TableColumn asNullable() {
         return new TableColumn(name, type, precision, true, remarks, reader, id, scale, isSystem);
     }

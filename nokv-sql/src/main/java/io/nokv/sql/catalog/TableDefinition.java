@@ -1,16 +1,20 @@
 package io.nokv.sql.catalog;
 
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.schema.TemporalTable;
 import org.apache.calcite.schema.impl.AbstractTable;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +46,40 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         NONE, BY_DEFAULT, ALWAYS
     }
 
-    /**
-     * The place of a permanent table in the namespace.
-     *
-     * @param id stays the same for the life of the table
-     * @param storage the ID of its rows, which changes when TRUNCATE or ALTER TABLE replaces them
-     */
-    public record Stored(String mount, long id, long storage, String owner) {}
+    /** The storage of a permanent table. Two are equal if they have the same definition version, whatever their grants are. */
+    public record Stored(String mount, StoredTable table) {
+        /** Returns the ID that the table keeps for life. */
+        public long id() {
+            return table.id();
+        }
+
+        /** Returns the key space of the rows, which changes when TRUNCATE or ALTER TABLE replaces them. */
+        public long storage() {
+            return table.rowSpace();
+        }
+
+        /** Returns the counter that numbers the rows of a table without a primary key. */
+        public long keyCounter() {
+            return table.sequences().getFirst();
+        }
+
+        /** Returns whether {@code other} is this version of the table. */
+        public boolean isVersionOf(@Nullable StoredTable other) {
+            // A mount that is created again, or restored, can reuse the numbers.
+            return other != null && other.id() == table.id() && other.version() == table.version()
+                    && Arrays.equals(other.definition(), table.definition());
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Stored that && mount.equals(that.mount) && isVersionOf(that.table);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(table.version());
+        }
+    }
 
     /**
      * The properties of a column other than its type.
@@ -125,6 +156,22 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         return indexes.stream().filter(Index::primary).findFirst().orElse(null);
     }
 
+    /** Returns the indexes that have a key space of their own, in the order of {@link StoredTable#spaces}. */
+    public List<Index> secondaryIndexes() {
+        return indexes.stream().filter(index -> !index.primary).toList();
+    }
+
+    /** Returns the key space of a permanent table's index. That of the primary key holds the rows. */
+    public long spaceOf(Index index) {
+        return Objects.requireNonNull(stored).table.spaces().get(1 + secondaryIndexes().indexOf(index));
+    }
+
+    /** Returns the counter of a permanent table's serial or identity column. */
+    public long counterOf(int column) {
+        int before = (int) fields.stream().limit(column).filter(field -> field.sequence != null).count();
+        return Objects.requireNonNull(stored).table.sequences().get(1 + before);
+    }
+
     public boolean isTemporary() {
         return stored == null;
     }
@@ -173,7 +220,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
     }
 
     /** One form of a table in the planner's catalog. */
-    public static final class Relation extends AbstractTable {
+    public static final class Relation extends AbstractTable implements TemporalTable {
         private final TableDefinition table;
         private final Form form;
 
@@ -202,12 +249,24 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         }
 
         @Override
+        public String getSysStartFieldName() {
+            return "version";
+        }
+
+        @Override
+        public String getSysEndFieldName() {
+            return "version";
+        }
+
+        @Override
         public RelDataType getRowType(RelDataTypeFactory types) {
             if (computed != null) {
                 return types.createStructType(computed, table.columnNames());
             }
             RelDataTypeFactory.Builder row = types.builder();
-            table.columns.forEach(column -> row.add(column.name(), column.type(types)));
+            for (int i = 0; i < table.columns.size(); i++) {
+                row.add(table.fields.get(i).label, table.columns.get(i).type(types));
+            }
             if (form == Form.NUMBERED) {
                 row.add(ROW_NUMBER, SqlTypeName.INTEGER);
             }

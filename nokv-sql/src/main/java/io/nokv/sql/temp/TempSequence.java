@@ -20,7 +20,7 @@ public final class TempSequence {
 
     public TempSequence(SequenceDefinition definition) {
         this.definition = definition;
-        this.state = new State(definition.start(), false, null, 0);
+        this.state = new State(definition.first(), false, null, 0);
     }
 
     /** Returns a sequence that continues this one for a renamed table. */
@@ -48,10 +48,7 @@ public final class TempSequence {
             return next;
         }
         if (!definition.cycles()) {
-            throw SqlState.SEQUENCE_EXHAUSTED.failure("nextval: reached " + (ascends ? "maximum" : "minimum")
-                    + " value of sequence \"" + definition.name() + "\" ("
-                    + (ascends ? definition.max() : definition.min())
-                    + ")");
+            throw definition.exhausted();
         }
         return ascends ? definition.min() : definition.max();
     }

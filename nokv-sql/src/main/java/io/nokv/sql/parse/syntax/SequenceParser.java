@@ -62,12 +62,11 @@ final class SequenceParser {
         if (min < -largest - 1 || max > largest) {
             throw SqlState.INVALID_PARAMETER.failure("MINVALUE or MAXVALUE is out of range for the type " + type);
         }
-        return new SequenceDefinition(name, null, given.getOrDefault("START", increment > 0 ? min : max), increment,
-                min,
-                max, cycles);
+        long start = given.getOrDefault("START", increment > 0 ? min : max);
+        return new SequenceDefinition(name, null, start, start, increment, min, max, cycles);
     }
 
-    private static long number(TokenStream in) {
+    static long number(TokenStream in) {
         String sign = in.acceptUnlisted("-") ? "-" : "";
         in.acceptUnlisted("+");
         if (!in.is(Token.Kind.NUMBER)) {

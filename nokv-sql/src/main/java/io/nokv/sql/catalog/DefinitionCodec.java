@@ -1,0 +1,201 @@
+package io.nokv.sql.catalog;
+
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.TableDefinition.Check;
+import io.nokv.sql.catalog.TableDefinition.Field;
+import io.nokv.sql.catalog.TableDefinition.Identity;
+import io.nokv.sql.catalog.TableDefinition.Index;
+import io.nokv.sql.error.SqlState;
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The stored encoding of a permanent table's definition, which docs/internals/storage.md describes. Any change needs a new {@link #VERSION}. */
+public final class DefinitionCodec {
+    private static final int VERSION = 1;
+
+    private DefinitionCodec() {}
+
+    public static byte[] encode(TableDefinition table) {
+        Output out = new Output();
+        out.number(VERSION);
+        out.text(table.label());
+        out.text(table.comment());
+        out.number(table.nextId());
+        out.number(table.columns().size());
+        for (int i = 0; i < table.columns().size(); i++) {
+            encode(table.columns().get(i), table.fields().get(i), out);
+        }
+        out.list(table.indexes(), index -> {
+            out.number(index.id());
+            out.text(index.name());
+            out.list(index.columns(), out::number);
+            out.list(index.descending(), out::number);
+            out.flag(index.unique());
+            out.flag(index.primary());
+            out.flag(index.constraint());
+        });
+        out.list(table.checks(), check -> {
+            out.text(check.name());
+            out.text(check.expression());
+            out.list(check.columns(), out::number);
+        });
+        return out.bytes.toByteArray();
+    }
+
+    private static void encode(TableColumn column, Field field, Output out) {
+        out.number(field.id());
+        out.text(field.label());
+        out.text(column.remarks());
+        out.text(column.id().name());
+        out.number(column.precision());
+        out.number(column.scale());
+        out.flag(column.nullable());
+        out.text(field.initial());
+        out.text(field.missing());
+        out.text(field.identity().name());
+        SequenceDefinition sequence = field.sequence();
+        out.flag(sequence != null);
+        if (sequence != null) {
+            out.text(sequence.name());
+            List.of(sequence.start(), sequence.first(), sequence.increment(), sequence.min(), sequence.max())
+                    .forEach(out::number);
+            out.flag(sequence.cycles());
+        }
+    }
+
+    /** Fails with XX001 for damaged bytes, and with 0A000 for an encoding of a later release. */
+    public static TableDefinition decode(String mount, StoredTable stored) {
+        try {
+            Input in = new Input(ByteBuffer.wrap(stored.definition()));
+            long version = in.number();
+            if (version != VERSION) {
+                throw SqlState.NOT_SUPPORTED.failure("the definition of table " + stored.name() + " has the encoding "
+                        + version + ", which this release cannot read; upgrade the server");
+            }
+            TableDefinition table = decode(in, new TableDefinition.Stored(mount, stored));
+            if (in.bytes.hasRemaining() || stored.spaces().size() != 1 + table.secondaryIndexes().size()) {
+                throw new IllegalArgumentException("the definition does not match its length or the key spaces");
+            }
+            return table;
+        } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException
+                | ArithmeticException e) {
+            throw SqlState.CORRUPTION.failure(
+                    "the definition of table " + stored.name() + " is damaged; restore the mount from a backup", e);
+        }
+    }
+
+    private static TableDefinition decode(Input in, TableDefinition.Stored stored) {
+        String name = stored.table().name();
+        String label = in.text();
+        String comment = in.text();
+        int nextId = in.integer();
+        List<TableColumn> columns = new ArrayList<>();
+        List<Field> fields = in.list(() -> {
+            int id = in.integer();
+            String column = in.text();
+            String remarks = in.text();
+            columns.add(TableColumn.of(column.toLowerCase(Locale.ROOT), Column.Type.valueOf(in.text()), in.integer(),
+                    in.integer(), in.flag()).withRemarks(remarks));
+            return new Field(id, column, in.optionalText(), in.optionalText(), Identity.valueOf(in.text()),
+                    in.flag() ? sequence(in, name) : null);
+        });
+        Supplier<Integer> position = () -> Objects.checkIndex(in.integer(), columns.size());
+        List<Index> indexes = in.list(() -> new Index(in.integer(), in.text(), in.list(position), in.list(position),
+                in.flag(), in.flag(), in.flag()));
+        List<Check> checks = in.list(() -> new Check(in.text(), in.text(), in.list(position)));
+        return new TableDefinition(name, label, comment, List.copyOf(columns), fields, indexes, checks,
+                TableDefinition.OnCommit.PRESERVE_ROWS, nextId, stored);
+    }
+
+    private static SequenceDefinition sequence(Input in, String table) {
+        return new SequenceDefinition(in.text(), table, in.number(), in.number(), in.number(), in.number(), in.number(),
+                in.flag());
+    }
+
+    private static final class Output {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+        /** Writes a zigzag varint. */
+        void number(long value) {
+            long rest = (value << 1) ^ (value >> 63);
+            for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+                bytes.write((int) (rest & 0x7F) | 0x80);
+            }
+            bytes.write((int) rest);
+        }
+
+        void flag(boolean value) {
+            number(value ? 1 : 0);
+        }
+
+        void text(@Nullable String value) {
+            byte[] encoded = value == null ? new byte[0] : value.getBytes(StandardCharsets.UTF_8);
+            number(value == null ? -1 : encoded.length);
+            bytes.writeBytes(encoded);
+        }
+
+        <T> void list(List<T> items, Consumer<T> item) {
+            number(items.size());
+            items.forEach(item);
+        }
+    }
+
+    private record Input(ByteBuffer bytes) {
+        long number() {
+            long value = 0;
+            for (int shift = 0; shift < Long.SIZE; shift += 7) {
+                byte next = bytes.get();
+                value |= (next & 0x7FL) << shift;
+                if (next >= 0) {
+                    return (value >>> 1) ^ -(value & 1);
+                }
+            }
+            throw new IllegalArgumentException("a number is too long");
+        }
+
+        int integer() {
+            return Math.toIntExact(number());
+        }
+
+        boolean flag() {
+            return Objects.checkIndex(number(), 2) == 1;
+        }
+
+        @Nullable
+        String optionalText() {
+            int length = integer();
+            if (length == -1) {
+                return null;
+            }
+            byte[] encoded = new byte[Objects.checkIndex(length, bytes.remaining() + 1)];
+            bytes.get(encoded);
+            return new String(encoded, StandardCharsets.UTF_8);
+        }
+
+        String text() {
+            String text = optionalText();
+            if (text == null) {
+                throw new IllegalArgumentException("a required text is absent");
+            }
+            return text;
+        }
+
+        <T> List<T> list(Supplier<T> item) {
+            List<T> items = new ArrayList<>();
+            for (int left = Objects.checkIndex(integer(), bytes.remaining() + 1); left > 0; left--) {
+                items.add(item.get());
+            }
+            return List.copyOf(items);
+        }
+    }
+}
