@@ -18,6 +18,12 @@ public interface Users {
     /** Null when there is none. */
     User find(String name);
 
+    /** Returns the {@link User#id} of a user or role, or {@link Principals#NO_ID}. It also finds users whom {@link #find} hides, so that an owner can name a grantee. */
+    default long idOf(String name) {
+        User user = find(name);
+        return user == null ? Principals.NO_ID : user.id();
+    }
+
     /** Whether they can be asked for without a wait, now and for a moment. */
     default boolean areHere() {
         return true;

@@ -39,6 +39,12 @@ record GuardedUsers(Users users, Rights rights) implements Users {
     }
 
     @Override
+    public long idOf(String name) {
+        rights.requireUser();
+        return users.idOf(name);
+    }
+
+    @Override
     public User create(String name, ScramVerifier verifier, boolean administrator, boolean login) {
         return rights.asActor(() -> administer().create(name, verifier, administrator, login));
     }

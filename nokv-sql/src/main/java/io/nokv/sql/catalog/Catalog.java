@@ -33,6 +33,11 @@ public final class Catalog {
 
     private Catalog() {}
 
+    /** Returns whether a schema has the permanent tables and stored views. PostgreSQL's tools call it {@code public}. */
+    public static boolean isStoredSchema(String schema) {
+        return schema.equalsIgnoreCase(SCHEMA) || schema.equalsIgnoreCase("public");
+    }
+
     /** @param operators of the table functions. For Calcite: a root with four schemas; no functions, nothing that could load a class by name. */
     public static CalciteSchema forCalcite(Function<TableFunction, ? extends SqlOperator> operators) {
         CalciteSchema root = CalciteSchema.createRootSchema(false, false);
@@ -44,20 +49,22 @@ public final class Catalog {
         return root;
     }
 
-    /** Returns a root with the schemas of {@code shared}, and those of a session's temporary tables. */
-    public static CalciteSchema withTemporary(CalciteSchema shared, Collection<TableDefinition> temporary,
+    /** Returns a root with the schemas of {@code shared}, and those of the tables that users have defined. */
+    public static CalciteSchema with(CalciteSchema shared, Collection<TableDefinition> defined,
             List<TableDefinition.Relation> returned) {
+        Map<String, Map<String, Table>> schemas = new TreeMap<>();
+        for (TableDefinition.Form form : TableDefinition.Form.values()) {
+            schemas.put(form.schema(), new TreeMap<>());
+            if (form != TableDefinition.Form.RETURNED) {
+                defined.forEach(table -> schemas.computeIfAbsent(form.schema(table), _ -> new TreeMap<>())
+                        .put(table.name(), new TableDefinition.Relation(table, form, null)));
+            }
+        }
+        returned.forEach(relation -> schemas.computeIfAbsent(relation.form().schema(), _ -> new TreeMap<>())
+                .put(relation.table().name(), relation));
         CalciteSchema root = CalciteSchema.createRootSchema(false, false);
         shared.getSubSchemaMap().forEach((name, schema) -> root.add(name, schema.schema));
-        for (TableDefinition.Form form : TableDefinition.Form.values()) {
-            Map<String, Table> tables = new TreeMap<>();
-            if (form == TableDefinition.Form.RETURNED) {
-                returned.forEach(relation -> tables.put(relation.table().name(), relation));
-            } else {
-                temporary.forEach(table -> tables.put(table.name(), new TableDefinition.Relation(table, form, null)));
-            }
-            root.add(form.schema(), schema(tables));
-        }
+        schemas.forEach((name, tables) -> root.add(name, schema(tables)));
         return root;
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.sql.catalog;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,25 @@ public record SequenceDefinition(String name, @Nullable String owner, long start
 
     public SequenceDefinition restartedAt(long value) {
         return new SequenceDefinition(name, owner, start, value, increment, min, max, cycles);
+    }
+
+    /** Returns the sequence of an identity column whose type has changed. A bound that was the limit of the old type follows it. */
+    public SequenceDefinition convertedTo(Column.Type from, Column.Type to) {
+        long oldMax = largest(from);
+        long newMax = largest(to);
+        return new SequenceDefinition(name, owner, start, first, increment,
+                min == -oldMax - 1 ? -newMax - 1 : Math.max(min, -newMax - 1),
+                max == oldMax ? newMax : Math.min(max, newMax), cycles);
+    }
+
+    private static long largest(Column.Type type) {
+        return switch (type) {
+            case SMALLINT -> Short.MAX_VALUE;
+            case INTEGER -> Integer.MAX_VALUE;
+            case BIGINT -> Long.MAX_VALUE;
+            default -> throw SqlState.INVALID_PARAMETER
+                    .failure("the type of an identity column must be smallint, integer or bigint");
+        };
     }
 
     /** Returns the value that follows {@code count} earlier ones. Fails with 2200H at the end of a sequence that does not cycle. */

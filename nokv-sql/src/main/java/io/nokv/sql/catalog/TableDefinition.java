@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.schema.TemporalTable;
@@ -33,6 +34,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         List<Field> fields, List<Index> indexes, List<Check> checks, OnCommit onCommit, int nextId, @Nullable Stored stored) {
     /** The schema of temporary tables and views. */
     public static final String TEMP_SCHEMA = "pg_temp";
+    public static final int MAX_COLUMNS = 1_600;
     /** The extra last column of {@link Form#NUMBERED}. */
     public static final String ROW_NUMBER = "nokv_row_number";
 
@@ -133,13 +135,11 @@ public record TableDefinition(String name, String label, String comment, List<Ta
             return schema;
         }
 
-        /** Returns the schema that has this form of a table. A temporary and a permanent table can have the same name. */
+        /** Returns the schema that has this form of a table. A statement can use a temporary table and several permanent ones of the same name. */
         public String schema(TableDefinition table) {
-            return table.isTemporary() ? schema : storedSchema();
-        }
-
-        String storedSchema() {
-            return "nokv_stored_" + name().toLowerCase(Locale.ROOT);
+            return table.stored == null
+                    ? schema
+                    : "nokv_" + name().toLowerCase(Locale.ROOT) + "_" + table.stored.table.version();
         }
     }
 
@@ -172,6 +172,17 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         return Objects.requireNonNull(stored).table.sequences().get(1 + before);
     }
 
+    /** Returns the sequences of the serial and identity columns. */
+    public List<SequenceDefinition> sequences() {
+        return fields.stream().map(Field::sequence).filter(Objects::nonNull).toList();
+    }
+
+    /** Returns the lower-case names of the indexes and sequences, which no other relation can have. */
+    public List<String> otherNames() {
+        return Stream.concat(indexes.stream().map(Index::name), sequences().stream().map(SequenceDefinition::name))
+                .map(each -> each.toLowerCase(Locale.ROOT)).toList();
+    }
+
     public boolean isTemporary() {
         return stored == null;
     }
@@ -195,20 +206,11 @@ public record TableDefinition(String name, String label, String comment, List<Ta
     }
 
     /** Creates a temporary table without defaults and constraints. */
-    public static TableDefinition plain(String name, List<TableColumn> columns, OnCommit onCommit) {
+    private static TableDefinition plain(String name, List<TableColumn> columns, OnCommit onCommit) {
         List<Field> fields = IntStream.range(0, columns.size())
                 .mapToObj(i -> new Field(i + 1, columns.get(i).name(), null, null, Identity.NONE, null)).toList();
         return new TableDefinition(name, name, "", columns, fields, List.of(), List.of(), onCommit, columns.size() + 1,
                 null);
-    }
-
-    public TableDefinition withIndexes(List<Index> others) {
-        int next = others.stream().mapToInt(index -> index.id + 1).reduce(nextId, Math::max);
-        return new TableDefinition(name, label, comment, columns, fields, List.copyOf(others), checks, onCommit, next, stored);
-    }
-
-    public TableDefinition withStored(@Nullable Stored place) {
-        return new TableDefinition(name, label, comment, columns, fields, indexes, checks, onCommit, nextId, place);
     }
 
     /** Returns the table as JDBC's metadata describe it. */

@@ -18,7 +18,6 @@ import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.StatementFragments;
@@ -26,6 +25,7 @@ import io.nokv.sql.exec.region.FragmentRunner;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
+import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.session.Session;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
@@ -197,7 +197,7 @@ public final class NokvSqlEngine implements SqlEngine {
             coldPlanner.lock();
         }
         try {
-            PlannedStatement plan = plan(text.sql(), text.declared(), text.dialect(), TempDefinitions.NONE, _ -> null,
+            PlannedStatement plan = plan(text.sql(), text.declared(), text.dialect(), TempDefinitions.NONE, StoredRelations.NONE,
                     () -> closed).plan();
             hasPlannedFragment = true;
             return plan;
@@ -212,7 +212,7 @@ public final class NokvSqlEngine implements SqlEngine {
     public void warmUp() {
         warmingUp = true;
         try {
-            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, _ -> null, () -> closed));
+            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, StoredRelations.NONE, () -> closed));
         } finally {
             warmingUp = false;
         }
@@ -221,11 +221,10 @@ public final class NokvSqlEngine implements SqlEngine {
     /**
      * Plans a statement, or finds its plan in the cache.
      *
-     * @param stored returns the stored view with a name, or null
      * @param cancelled is polled while planning, which then fails with 57014
      */
     Prepared plan(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
-            Function<String, ViewDefinition> stored, BooleanSupplier cancelled) {
+            StoredRelations stored, BooleanSupplier cancelled) {
         requireOpen();
         boolean cold = warmingUp;
         if (cold) {

@@ -8,10 +8,14 @@ import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.change.ChangePart;
+import io.nokv.sql.parse.Change;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
 import io.nokv.sql.plan.rewrite.PlanningMemory;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.relation.StoredRelations;
+import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Plans by text, declared parameter types, dialect and temporary relations, 64 MiB at most. The stored views of a plan are checked at each use. Thread-safe. */
+/** Plans by text, declared parameter types, dialect and temporary relations, 64 MiB at most. The stored views and permanent tables of a plan are checked at each use. Thread-safe. */
 final class PlanCache {
     private static final long MAX_WEIGHT_BYTES = 64L << 20;
     /** What the operators of a plan weigh, roughly. */
@@ -29,7 +33,8 @@ final class PlanCache {
     /** The cache may take this part of the sessions' memory. */
     private static final int SESSIONS_SHARE = 4;
 
-    private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary) {}
+    /** @param mount empty unless the plan depends on the tables of a mount */
+    private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary, String mount) {}
 
     private final Function<Dialect, SqlPlanner> newPlanner;
     private final Map<Dialect, SqlPlanner> planners = new ConcurrentHashMap<>();
@@ -52,7 +57,7 @@ final class PlanCache {
 
     /** Parses the statement unless it has a cached plan. */
     void checkSyntax(String sql, BooleanSupplier cancelled) {
-        if (plans.getIfPresent(new Key(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE)) == null) {
+        if (plans.getIfPresent(new Key(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, "")) == null) {
             try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
                 planner(Dialect.NOKV).checkSyntax(sql, cancelled, planning);
             }
@@ -61,22 +66,40 @@ final class PlanCache {
 
     /** Plans on a miss, without holding anything: two sessions may plan the same text once each. */
     Prepared get(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
-            Function<String, ViewDefinition> stored, BooleanSupplier cancelled) {
-        Key key = new Key(sql, declared, dialect, temporary);
-        Prepared plan = plans.getIfPresent(key);
-        if (plan == null || !plan.hasCurrentViews(stored)) {
-            StatementRelations relations = new StatementRelations(temporary, stored);
-            try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
-                PlannedStatement planned = planner(dialect).plan(sql, declared, relations, cancelled, planning);
-                plan = new Prepared(planned, declared, dialect, temporary, relations.usedViews(),
-                        relations.absentViews(), relations.versionParameters(), new SharedReservation(memory.sessions(),
-                                planning.planBytes() + weight(key, relations.usedViews())));
-            }
-            if (plan.memory().tryRetain()) {
-                plans.put(key, plan);
-            }
+            StoredRelations stored, BooleanSupplier cancelled) {
+        Key shared = new Key(sql, declared, dialect, temporary, "");
+        Prepared plan = plans.getIfPresent(shared);
+        if (plan != null && plan.hasCurrentViews(stored)) {
+            return plan;
+        }
+        Key ofMount = new Key(sql, declared, dialect, temporary, stored.mount());
+        plan = plans.getIfPresent(ofMount);
+        if (plan != null && plan.hasCurrentViews(stored) && plan.tables().areCurrent(stored)) {
+            return plan;
+        }
+        StatementRelations relations = new StatementRelations(temporary, stored);
+        try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+            PlannedStatement planned = planner(dialect).plan(sql, declared, relations, cancelled, planning);
+            TableUses tables = uses(planned, relations);
+            plan = new Prepared(planned, declared, dialect, temporary, relations.usedViews(), relations.absentViews(),
+                    tables, relations.versionParameters(), new SharedReservation(memory.sessions(),
+                            planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()));
+        }
+        if (plan.memory().tryRetain()) {
+            plans.put(plan.tables().isEmpty() ? shared : ofMount, plan);
         }
         return plan;
+    }
+
+    private static TableUses uses(PlannedStatement plan, StatementRelations relations) {
+        TableUses uses = new TableUses(relations.usedTables());
+        for (ChangePart part : plan.parts()) {
+            Change change = part.change();
+            if (change != null && change.definition() != null && !change.definition().isTemporary()) {
+                uses = uses.with(change, part.returning() != null);
+            }
+        }
+        return uses;
     }
 
     private static long weight(Key key, Map<String, ViewDefinition> views) {

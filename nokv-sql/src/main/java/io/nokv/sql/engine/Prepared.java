@@ -7,12 +7,13 @@ import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.relation.StoredRelations;
+import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -22,11 +23,12 @@ import java.util.stream.IntStream;
  * @param temporary the session's temporary relations when it was planned
  * @param views the stored views that it uses
  * @param absentViews the names that would mean a stored view if there were one
+ * @param tables the permanent tables that it uses
  * @param versions the indexes of the parameters that are versions
  * @param memory the size of the plan, which is reserved while the cache or a session keeps it
  */
 record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
-        Map<String, ViewDefinition> views, Set<String> absentViews, BitSet versions,
+        Map<String, ViewDefinition> views, Set<String> absentViews, TableUses tables, BitSet versions,
         SharedReservation memory) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {
@@ -55,7 +57,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
 
     @Override
     public boolean isBrief() {
-        return plan.brief() && !plan.locks() && !dependsOnViews() && !isSessionLocal();
+        return plan.brief() && !plan.locks() && !dependsOnViews() && !tables.isHistorical() && !isSessionLocal();
     }
 
     @Override
@@ -85,9 +87,9 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
     }
 
     /** Returns whether the stored views that the plan uses are unchanged and still readable. */
-    boolean hasCurrentViews(Function<String, ViewDefinition> stored) {
-        return !dependsOnViews() || (views.values().stream().allMatch(view -> view.equals(stored.apply(view.name())))
-                && absentViews.stream().allMatch(name -> stored.apply(name) == null));
+    boolean hasCurrentViews(StoredRelations stored) {
+        return !dependsOnViews() || (views.values().stream().allMatch(view -> view.equals(stored.view(view.name())))
+                && absentViews.stream().allMatch(name -> stored.view(name) == null));
     }
 
     private boolean dependsOnViews() {

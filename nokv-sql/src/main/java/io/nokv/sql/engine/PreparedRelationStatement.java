@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement about temporary tables or views.
+ * A statement about tables, views or sequences.
  *
  * @param query the query of CREATE TABLE AS; otherwise null
  */

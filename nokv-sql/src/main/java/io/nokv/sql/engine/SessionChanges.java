@@ -125,7 +125,8 @@ final class SessionChanges {
                         attempt == 1 ? whole : whole.after((ports.clock().monotonicNanos() - start) / 1_000_000L));
             } catch (RuntimeException e) {
                 SqlFailure failure = SqlErrors.of(e);
-                if (!failure.sqlState().equals(SqlState.CONFLICT.code()) || attempt == maxAttempts) {
+                if (!failure.sqlState().equals(SqlState.CONFLICT.code())
+ || failure.reason().equals(SqlState.STALE_DEFINITION.name()) || attempt == maxAttempts) {
                     throw failure;
                 }
                 long most = BACKOFF_NANOS << Math.min(attempt, 6);

@@ -9,14 +9,20 @@ import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.pgcatalog.CatalogNames;
+import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +43,9 @@ final class SessionContext {
     /** Null unless the client uses PostgreSQL's protocol. */
     private @Nullable Backend backend;
     private @Nullable ShortAttempt shortAttempt;
+    /** The permanent tables of the running statement, or null. */
+    private @Nullable TableUses uses;
+    private boolean forbidsStaleReads;
 
     SessionContext(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
             BooleanSupplier administers) {
@@ -79,8 +88,58 @@ final class SessionContext {
         shortAttempt = attempt;
     }
 
+    /**
+     * Runs a statement so that each of its executions first checks the definitions of its tables and the user's privileges.
+     *
+     * @param latest whether a query must not read a stale version, which may have an earlier definition
+     */
+    <T> T using(TableUses tables, boolean latest, Supplier<T> statement) {
+        TableUses outer = uses;
+        boolean outerLatest = forbidsStaleReads;
+        uses = tables;
+        forbidsStaleReads = latest;
+        try {
+            return statement.get();
+        } finally {
+            uses = outer;
+            forbidsStaleReads = outerLatest;
+        }
+    }
+
+    /** Runs a query that is part of another statement, and returns its first row or null. */
+    Object @Nullable [] firstRow(Prepared query, Object[] parameters, NamespaceView view, long statementId,
+            long timeoutMillis) {
+        Execution execution = using(query.tables(), true,
+                () -> start(new Run(query.plan(), parameters, statementId, 0, timeoutMillis), view));
+        try (Cursor rows = query.plan().operator().open(execution)) {
+            return rows.next();
+        } finally {
+            active.ended(statementId, execution);
+        }
+    }
+
+    /** Reads what the session's next statement would see, without beginning a transaction. */
+    <T extends @Nullable Object> T read(Function<NamespaceView, T> reader) {
+        NamespaceTxn txn = transaction.ifBegun();
+        if (txn != null && !pin.isSet()) {
+            return reader.apply(txn);
+        }
+        try (NamespaceView view = namespace
+                .view(pin.isSet() ? pin.version(namespace, options.mount(), engine.ports().clock()) : 0)) {
+            return reader.apply(view);
+        }
+    }
+
+    /** Returns the permanent tables that the session sees. */
+    List<TableDefinition> tables() {
+        return read(view -> StoredTables.all(view, options.mount()));
+    }
+
     /** Starts the execution of a plan. The caller ends it through {@link #active}. */
     Execution start(Run run, NamespaceView view) {
+        if (uses != null) {
+            uses.require(view, options.mount());
+        }
         Execution execution = new Execution(namespace, view, engine.ports(),
                 terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
         if (run.locks() != null) {
@@ -115,7 +174,7 @@ final class SessionContext {
         if (transaction.inBlock()) {
             return transaction.isDirty() ? null : namespace.view(transaction.begin().version());
         }
-        return CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis()).call(() -> namespace.view(0));
+        return CallContext.current().withMaxStalenessMillis(forbidsStaleReads ? 0 : options.maxStalenessMillis()).call(() -> namespace.view(0));
     }
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */

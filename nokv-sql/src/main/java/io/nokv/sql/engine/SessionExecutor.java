@@ -32,7 +32,6 @@ import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.PlannedStatement;
-import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +71,7 @@ final class SessionExecutor implements SqlExecutor {
         this.transaction = context.transaction;
         this.changes = new SessionChanges(context);
         this.views = new StoredViewDefinitions(namespace, options.mount());
-        this.plans = new SessionPlans(engine, context.temporary, views::find, context::dialect, active::isEnding);
+        this.plans = new SessionPlans(context);
         this.tempCommands = new TempCommands(context.temporary, plans);
     }
 
@@ -92,10 +91,10 @@ final class SessionExecutor implements SqlExecutor {
         return switch (StatementParser.definition(sql)) {
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
-            case RelationStatement.CreateTableAs table -> withQuery(sql, table, plans.prepare(table.query(), declared));
+            case RelationStatement.CreateTableAs table -> withQuery(sql, table, plans.prepareStatement(table.query(), declared));
             case RelationStatement statement ->
-                new PreparedRelationStatement(sql, statement, null, tempCommands.handles(statement));
-            case null, default -> plans.prepare(sql, declared);
+                new PreparedRelationStatement(sql, statement, null, Definitions.mayBeSessionLocal(statement, tempCommands));
+            case null, default -> plans.prepareStatement(sql, declared);
         };
     }
 
@@ -110,9 +109,9 @@ final class SessionExecutor implements SqlExecutor {
         };
     }
 
-    private static PreparedSql withQuery(String sql, RelationStatement createTable, Prepared query) {
+    private PreparedSql withQuery(String sql, RelationStatement createTable, Prepared query) {
         return new PreparedRelationStatement(sql, createTable, query,
-                !query.plan().hasPart(ChangePart::changesNamespace));
+                Definitions.mayBeSessionLocal(createTable, tempCommands) && !query.plan().hasPart(ChangePart::changesNamespace));
     }
 
     @Override
@@ -131,12 +130,12 @@ final class SessionExecutor implements SqlExecutor {
             return switch (statement) {
                 case DirectChange change -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
                         () -> changes.changeDirectly(change, statementId, timeoutMillis));
-                case PreparedUserStatement prepared -> changeUsers(prepared.statement());
+                case PreparedUserStatement prepared -> changeUsers(prepared.statement(), statementId, timeoutMillis);
                 case PreparedIndexStatement prepared -> changeIndexes(prepared.statement(), statementId, timeoutMillis);
                 case PreparedRelationStatement prepared -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
                         () -> define(prepared, parameters, statementId, timeoutMillis));
-                default -> run(plans.current((Prepared) statement), parameters, statementId, maxRows,
-                        timeoutMillis);
+                default -> plans.run((Prepared) statement, each -> bind(parameters, each.plan()),
+                        each -> run(each, parameters, statementId, maxRows, timeoutMillis));
             };
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             throw ConflictPaths.named(SqlErrors.of(e), namespace, mount());
@@ -209,51 +208,28 @@ final class SessionExecutor implements SqlExecutor {
 
     private SqlResult define(PreparedRelationStatement prepared, List<Object> parameters, long statementId,
             long timeoutMillis) {
-        RelationStatement statement = prepared.statement();
-        if (statement instanceof RelationStatement.CreateTableAs table) {
-            if (!tempCommands.isNew(table.name(), table.ifNotExists())) {
-                return new UpdateResult(0);
-            }
-            PlannedStatement query = plans.current(prepared.query()).plan();
-            Run run = new Run(query, bind(parameters, query),
-                    statementId,
-                    0,
-                    timeoutMillis);
-            TempRows empty = tempCommands.create(table, query.columns());
-            return changes.fill(run, context.temporary.current().with(empty), empty.table(), table.withData());
-        }
-        if (statement instanceof RelationStatement.AlterTable alter) {
-            TempCommands.Altered altered = tempCommands.alter(alter);
-            if (altered != null) {
-                PlannedStatement rows = plans.prepare(altered.query(), List.of()).plan();
-                changes.fill(new Run(rows, new Object[0], statementId, 0, timeoutMillis), altered.schema(),
-                        altered.table(), true);
-            }
-            return new UpdateResult(0);
-        }
-        if (tempCommands.handles(statement)) {
-            changes.changeTemporary(() -> tempCommands.apply(statement));
-        } else {
-            transaction.requireImmediate("stored views");
-            new ViewCommands(views, plans).apply(statement);
-        }
-        return new UpdateResult(0);
+        Definitions definitions = definitions(statementId, timeoutMillis);
+        return prepared.statement() instanceof RelationStatement.CreateTableAs table
+                ? plans.run(prepared.query(), query -> bind(parameters, query.plan()),
+                        query -> definitions.create(table, query, bind(parameters, query.plan())))
+                : definitions.apply(prepared.statement());
     }
 
-    private SqlResult changeUsers(UserStatement statement) {
+    private Definitions definitions(long statementId, long timeoutMillis) {
+        return new Definitions(context, plans, changes, statementId, timeoutMillis);
+    }
+
+    private SqlResult changeUsers(UserStatement statement, long statementId, long timeoutMillis) {
         transaction.requireImmediate("users");
         UserChanges.apply(statement, namespace, mount());
+        if (statement instanceof UserStatement.DropOwned drop && isAdministrator()) {
+            definitions(statementId, timeoutMillis).ofGrants(grants -> grants.revokeAll(drop.users()));
+        }
         return new UpdateResult(0);
     }
 
     private SqlResult changeIndexes(IndexStatement statement, long statementId, long timeoutMillis) {
-        if (statement instanceof IndexStatement.Drop drop && tempCommands.isTemporary(drop)) {
-            changes.changeTemporary(() -> tempCommands.drop(drop));
-            return new UpdateResult(0);
-        }
-        if (statement instanceof IndexStatement.CreateOnColumns create && create.mount() == null
-                && tempCommands.isTemporary(create.written().table())) {
-            changes.changeTemporary(() -> tempCommands.apply(create.written()));
+        if (definitions(statementId, timeoutMillis).apply(statement)) {
             return new UpdateResult(0);
         }
         transaction.requireImmediate("indexes");

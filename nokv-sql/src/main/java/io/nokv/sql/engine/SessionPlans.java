@@ -3,82 +3,188 @@ package io.nokv.sql.engine;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.relation.StoredRelations;
+import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The planner as one session sees it, with its dialect, its temporary relations and the views that its user may read. */
+/** The planner as one session sees it, with its dialect, its temporary relations, and the views and tables that its user may see. */
 final class SessionPlans {
-    private final NokvSqlEngine engine;
-    private final TempTables temporary;
-    private final Function<String, @Nullable ViewDefinition> stored;
-    private final BooleanSupplier cancelled;
-    private final Supplier<Dialect> dialect;
+    /** A statement is planned at most this many times while others keep altering its tables. */
+    private static final int MAX_PLANS = 10;
+    /** The limit for the argument of AS OF. It may be computed when no statement is running that the client could cancel. */
+    private static final long VERSION_TIMEOUT_MILLIS = 30_000;
 
-    SessionPlans(NokvSqlEngine engine, TempTables temporary, Function<String, @Nullable ViewDefinition> stored,
-            Supplier<Dialect> dialect, BooleanSupplier cancelled) {
-        this.engine = engine;
-        this.temporary = temporary;
-        this.stored = stored;
-        this.dialect = dialect;
-        this.cancelled = cancelled;
+    private final SessionContext context;
+    private final TempTables temporary;
+    /** The relations for a statement whose parameters have no values yet. */
+    private final StoredRelations unbound;
+    private boolean computesVersion;
+
+    SessionPlans(SessionContext context) {
+        this.context = context;
+        this.temporary = context.temporary;
+        this.unbound = unbound(false);
+    }
+
+    /** An AS OF with parameters means the current definition until they have values. */
+    private StoredRelations unbound(boolean startsStatement) {
+        return new SessionRelations(context,
+                query -> query.parameters().isEmpty() ? version(query.sql(), List.of(), new Object[0]) : 0,
+                startsStatement);
+    }
+
+    private StoredRelations bound(Prepared prepared, Object[] values) {
+        return !prepared.tables().isHistorical()
+                ? unbound
+                : new SessionRelations(context, query -> version(query, prepared.parameters(), values), false);
+    }
+
+    private long version(HistoricalTable.VersionQuery query, List<Column.Type> types, Object[] values) {
+        return version(query.sql(), query.parameters().stream().map(types::get).toList(),
+                query.parameters().stream().map(index -> values[index]).toArray());
+    }
+
+    private long version(String sql, List<Column.Type> types, Object[] values) {
+        WaitFree.refuse();
+        if (computesVersion) {
+            throw SqlState.NOT_SUPPORTED.failure("the argument of AS OF cannot read a permanent table with AS OF");
+        }
+        computesVersion = true;
+        try {
+            Prepared query = prepare(sql, types);
+            if (!query.isRepeatable()) {
+                throw SqlState.NOT_SUPPORTED.failure("the argument of AS OF cannot lock rows or call a volatile function");
+            }
+            Object[] row = context.read(view -> context.firstRow(query, values, view, 0, VERSION_TIMEOUT_MILLIS));
+            // The scan reports a NULL.
+            return row == null || row[0] == null ? 0 : Values.whole(row[0]);
+        } finally {
+            computesVersion = false;
+        }
     }
 
     boolean hasStoredView(String name) {
         try {
-            return stored.apply(name) != null;
+            return unbound.view(name) != null;
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
     }
 
+    /** Returns the temporary or permanent table that a name means, or null. */
+    @Nullable
+    TableDefinition table(RelationStatement.Name name) {
+        TempDefinitions own = temporary.current().definitions();
+        if (name.mayBeTemporary() && own.has(name.name())) {
+            return own.tables().get(name.name());
+        }
+        TableDefinition.Stored stored = name.mayBeStored()
+                ? unbound.table(new TableUses.Reference(name.name(), null))
+                : null;
+        return stored == null ? null : DefinitionCodec.decode(stored.mount(), stored.table());
+    }
+
+    /** Plans a statement of the client. */
+    Prepared prepareStatement(String sql, List<Column.Type> declared) {
+        return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound(true));
+    }
+
+    /** Plans a query that is part of the running statement. */
     Prepared prepare(String sql, List<Column.Type> declared) {
-        return prepare(sql, declared, dialect.get());
+        return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound);
+    }
+
+    /** Plans a statement over a table that does not exist yet, to find its errors. */
+    void validate(String sql, TableDefinition table) {
+        plan(sql, List.of(), context.dialect(), new TempDefinitions(Map.of(table.name(), table), Map.of()),
+                StoredRelations.NONE);
+    }
+
+    /** Fails with 42501 if the user could not run a statement. */
+    void requirePrivileges(Prepared prepared) {
+        if (!prepared.tables().isEmpty()) {
+            context.read(view -> {
+                prepared.tables().require(view, unbound.mount());
+                return prepared;
+            });
+        }
     }
 
     /** Plans a statement again with other declared types, in its own dialect. */
     Prepared retype(Prepared prepared, List<Column.Type> declared) {
-        return prepare(prepared.sql(), declared, prepared.dialect());
+        return plan(prepared.sql(), declared, prepared.dialect(), temporary.current().definitions(), unbound);
     }
 
-    private Prepared prepare(String sql, List<Column.Type> declared, Dialect in) {
-        return plan(sql, declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared), in,
-                temporary.current().definitions());
-    }
-
-    private Prepared plan(String sql, List<Column.Type> declared, Dialect in, TempDefinitions definitions) {
+    private Prepared plan(String sql, List<Column.Type> declared, Dialect in, TempDefinitions definitions,
+            StoredRelations stored) {
         try {
-            return engine.plan(sql, declared, in, definitions, stored, cancelled);
+            return context.engine.plan(sql,
+                    declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared), in,
+                    definitions, stored, context.active::isEnding);
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
     }
 
+    /**
+     * Runs a statement with a plan that fits the definitions of its version. That version is only known when the execution starts, so an attempt may
+     * find its plan outdated. It has had no effect then.
+     *
+     * @param bind converts the client's values for a plan
+     */
+    SqlResult run(Prepared prepared, Function<Prepared, Object[]> bind, Function<Prepared, SqlResult> attempt) {
+        for (int plans = 1;; plans++) {
+            Prepared plan = current(prepared, bind, plans > 1);
+            if (plan.tables().isEmpty()) {
+                return attempt.apply(plan);
+            }
+            try {
+                return context.using(plan.tables(), plans > 1, () -> attempt.apply(plan));
+            } catch (SqlFailure e) {
+                if (!e.reason().equals(SqlState.STALE_DEFINITION.name()) || plans == MAX_PLANS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     /** Returns the statement, planned again if a relation has been redefined since. Fails with 0A000 if its columns would change. */
-    Prepared current(Prepared prepared) {
+    private Prepared current(Prepared prepared, Function<Prepared, Object[]> bind, boolean hasFailed) {
         TempDefinitions definitions = temporary.current().definitions();
-        if (prepared.temporary().equals(definitions) && prepared.hasCurrentViews(stored)) {
+        TableUses tables = prepared.tables();
+        StoredRelations stored = tables.isHistorical() ? bound(prepared, bind.apply(prepared)) : unbound;
+        if (prepared.temporary().equals(definitions) && prepared.hasCurrentViews(stored)
+                && (!(hasFailed || tables.wasStale() || tables.isHistorical()) || tables.areCurrent(stored))) {
             return prepared;
         }
         WaitFree.refuse();
-        Prepared again = plan(prepared.sql(), prepared.declared(), prepared.dialect(), definitions);
+        stored = new SessionRelations(context, query -> version(query, prepared.parameters(), bind.apply(prepared)),
+                false);
+        Prepared again = plan(prepared.sql(), prepared.declared(), prepared.dialect(), definitions, stored);
         if (!signature(again.columns()).equals(signature(prepared.columns()))) {
             throw SqlState.NOT_SUPPORTED
                     .failure("cached plan must not change result type; prepare the statement again");
         }
         if (!again.parameters().equals(prepared.parameters())) {
             // The client converts its values to the types that it was shown.
-            again = plan(prepared.sql(), prepared.parameters(), prepared.dialect(), definitions);
+            again = plan(prepared.sql(), prepared.parameters(), prepared.dialect(), definitions, stored);
         }
         return again;
     }
@@ -94,15 +200,16 @@ final class SessionPlans {
      */
     ViewDefinition defineView(RelationStatement.CreateView view, @Nullable ViewDefinition old) {
         StatementRelations.requireNoEffects(view.query());
-        Prepared query = plan(view.query(), List.of(), dialect.get(),
-                view.temporary() ? temporary.current().definitions() : TempDefinitions.NONE);
+        Prepared query = plan(view.query(), List.of(), context.dialect(),
+                view.temporary() ? temporary.current().definitions() : TempDefinitions.NONE, unbound);
         if (!view.temporary() && query.views().containsKey(view.name())) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure(
                     "view " + view.name() + " would refer to itself; remove the circular reference from its"
                             + " definition");
         }
-        List<Column> columns = TempCommands.renamed(query.columns(), view.columns()).stream()
-                .map(column -> new Column(column.label(), view.name(), column.type(), 0, 0, true, "")).toList();
+        List<Column> columns = TableDraft.renamed(query.columns(), view.columns()).stream()
+                .map(column -> new Column(TableDraft.lower(column.label()), view.name(), column.type(), 0, 0, true, ""))
+                .toList();
         if (old != null && Collections.indexOfSubList(signature(columns), signature(old.columns())) != 0) {
             throw SqlState.INVALID_TABLE_DEFINITION
                     .failure("cannot drop, rename or change the type of a column of view " + view.name()

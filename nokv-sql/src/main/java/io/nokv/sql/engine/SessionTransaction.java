@@ -157,6 +157,12 @@ final class SessionTransaction {
         temporary.rollbackTo(savepoint);
     }
 
+    /** Forgets a savepoint that the session's client does not know. */
+    void release(int savepoint) {
+        begin().release(savepoint);
+        temporary.release(savepoint);
+    }
+
     /** Returns whether changes are rejected, for any reason. */
     boolean isReadOnly() {
         return state.get().readOnly() || pin.isSet() || namespace.isReadOnly();

@@ -1,91 +1,260 @@
 package io.nokv.sql.engine;
 
-import com.google.common.collect.Iterables;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.catalog.TableDefinition.Identity;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.pgcatalog.SequenceFunctions;
+import io.nokv.sql.relation.StatementRelations;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The definition of a temporary table while CREATE TABLE or ALTER TABLE builds it. For each column it knows the value that existing rows get. */
+/**
+ * The definition of a temporary or permanent table while CREATE or ALTER builds it. It also records what must happen to the existing rows. Used by one
+ * thread.
+ */
 final class TableDraft {
-    /**
-     * A column.
-     *
-     * @param initial the text of its default
-     * @param source the text of an expression over the old table
-     */
-    private record Field(TableColumn column, @Nullable String initial, boolean generatedAlways, String source) {
-        Field with(String name, boolean nullable) {
-            return new Field(TableColumn.of(name, column.id(), column.precision(), column.scale(), nullable), initial,
-                    generatedAlways, source);
+    private static final Set<Column.Type> TEXTS = Set.of(Column.Type.VARCHAR, Column.Type.TEXT);
+
+    /** A column. */
+    private static final class Field {
+        final int id;
+        TableColumn column;
+        String label;
+        @Nullable
+        String initial;
+        @Nullable
+        String missing;
+        Identity identity = Identity.NONE;
+        @Nullable
+        SequenceDefinition sequence;
+        /** The text of an expression over the old table that computes the value. */
+        String source = "";
+        /** Whether the existing rows are known to have no NULL. */
+        boolean isFilled;
+        /** Whether the existing rows lack the column, and must get its default. */
+        boolean needsDefault;
+
+        Field(int id, String label, TableColumn column) {
+            this.id = id;
+            this.label = label;
+            this.column = column;
+        }
+
+        void setColumn(Column.Type type, int precision, int scale, boolean nullable) {
+            column = TableColumn.of(lower(label), type, precision, scale, nullable).withRemarks(column.remarks());
+        }
+
+        void setNullable(boolean nullable) {
+            setColumn(column.id(), column.precision(), column.scale(), nullable);
         }
     }
 
     private final SessionPlans plans;
+    private final boolean temporary;
+    private final TableDefinition.OnCommit onCommit;
+    private final Predicate<String> isTaken;
     private final List<Field> fields = new ArrayList<>();
-    private final List<RelationStatement.IndexSpec> keys = new ArrayList<>();
-    private String name;
+    private final ConstraintsDraft constraints;
+    private final List<RelationStatement.Constraint> added = new ArrayList<>();
+    private final List<String> newDefaults = new ArrayList<>();
+    private final Set<Integer> restarted = new HashSet<>();
+    private String label;
+    private String comment = "";
+    private int nextId = 1;
+    private boolean convertsRows;
 
-    TableDraft(String name, SessionPlans plans) {
-        this.name = name;
+    /** @param isTaken tests whether another relation has a lower-case name */
+    TableDraft(RelationStatement.NewTable table, TableDefinition.OnCommit onCommit, SessionPlans plans,
+            Predicate<String> isTaken) {
         this.plans = plans;
+        this.temporary = table.temporary();
+        this.onCommit = onCommit;
+        this.isTaken = isTaken;
+        this.label = spelling(table.label());
+        this.constraints = new ConstraintsDraft(this::isFree);
     }
 
     /** Returns a draft that equals a table. */
-    static TableDraft of(TableDefinition table, SessionPlans plans) {
-        TableDraft draft = new TableDraft(table.name(), plans);
-        table.columns().forEach(column -> draft.fields.add(new Field(column, table.defaults().get(column.name()),
-                table.generatedAlways().contains(column.name()), CopyStatement.quoted(column.name()))));
-        draft.addIndexesOf(table, true);
+    static TableDraft of(TableDefinition table, SessionPlans plans, Predicate<String> isTaken) {
+        Set<String> own = new HashSet<>(table.otherNames());
+        own.add(table.name());
+        TableDraft draft = new TableDraft(new RelationStatement.NewTable(table.label(), table.isTemporary(), false),
+                table.onCommit(), plans, name -> !own.contains(name) && isTaken.test(name));
+        draft.comment = table.comment();
+        draft.nextId = table.nextId();
+        for (int i = 0; i < table.fields().size(); i++) {
+            TableDefinition.Field old = table.fields().get(i);
+            Field field = new Field(old.id(), old.label(), table.columns().get(i));
+            field.initial = old.initial();
+            field.missing = old.missing();
+            field.identity = old.identity();
+            field.sequence = old.sequence();
+            field.source = CopyStatement.quoted(old.label());
+            field.isFilled = !field.column.nullable();
+            draft.fields.add(field);
+        }
+        draft.constraints.addAll(table);
         return draft;
     }
 
-    private void addIndexesOf(TableDefinition table, boolean withNames) {
-        table.indexes().forEach(index -> keys.add(new RelationStatement.IndexSpec(withNames ? index.name() : null,
-                index.columns().stream().map(table.columnNames()::get).toList(), index.unique(), index.primary())));
+    static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
     }
 
-    /** Adds the columns of a table or a view. {@code temporary} is its definition if it is a temporary table. */
-    void addLike(RelationStatement.Like like, @Nullable TableDefinition temporary) {
+    /** Temporary tables have always folded quoted names, and clients read their results by these names. */
+    private String spelling(String name) {
+        return temporary ? lower(name) : name;
+    }
+
+    /** Returns whether a new index or sequence can have a name. */
+    private boolean isFree(String name) {
+        return !name.equalsIgnoreCase(label) && !constraints.hasIndex(name) && fields.stream()
+                .noneMatch(field -> field.sequence != null && field.sequence.name().equalsIgnoreCase(name))
+                && !isTaken.test(lower(name));
+    }
+
+    /** Adds the columns and constraints of CREATE TABLE. */
+    void add(RelationStatement.CreateTable statement) {
+        if (statement.like() != null) {
+            addLike(statement.like());
+        }
+        addColumns(statement.columns());
+        added.addAll(statement.constraints());
+    }
+
+    /** Adds the columns of a query, without lengths and constraints. {@code names} rename the first ones. */
+    void addResult(List<Column> result, List<String> names) {
+        for (Column column : renamed(result, names)) {
+            addField(column.label(), column).setColumn(storable(column), 0, 0, true);
+        }
+    }
+
+    /** Gives the first columns of a query new names, and checks that all names differ. */
+    static List<Column> renamed(List<Column> columns, List<String> names) {
+        if (names.size() > columns.size()) {
+            throw SqlState.SYNTAX_ERROR
+                    .failure(names.size() + " column names are specified, but the query returns fewer columns");
+        }
+        List<Column> renamed = new ArrayList<>(columns);
+        for (int i = 0; i < names.size(); i++) {
+            renamed.set(i, columns.get(i).withLabel(names.get(i)));
+        }
+        requireDistinct(renamed.stream().map(Column::label).toList());
+        return renamed;
+    }
+
+    private static void requireDistinct(List<String> names) {
+        Set<String> seen = new HashSet<>(Set.of(TableDefinition.ROW_NUMBER));
+        for (String name : names) {
+            if (!seen.add(lower(name))) {
+                throw SqlState.DUPLICATE_COLUMN.failure("column \"" + name + "\" specified more than once");
+            }
+        }
+    }
+
+    private void addLike(RelationStatement.Like like) {
         String schema = like.table().schema() == null ? "" : CopyStatement.quoted(like.table().schema()) + ".";
-        for (Column column : plans
-                .prepare("SELECT * FROM " + schema + CopyStatement.quoted(like.table().name()), List.of()).columns()) {
-            String initial = temporary != null && like.withDefaults() ? temporary.defaults().get(column.label()) : null;
-            fields.add(new Field(typed(column.label().toLowerCase(Locale.ROOT), column, column.nullable()), initial,
-                    false, ""));
+        Prepared all = plans.prepare("SELECT * FROM " + schema + CopyStatement.quoted(like.table().name()), List.of());
+        plans.requirePrivileges(all);
+        all.columns().forEach(column -> addField(column.label(), column).setNullable(column.nullable()));
+        TableDefinition model = plans.table(like.table());
+        if (model == null) {
+            return;
         }
-        if (temporary != null && like.withIndexes()) {
-            addIndexesOf(temporary, false);
+        for (int i = 0; i < model.fields().size(); i++) {
+            TableDefinition.Field original = model.fields().get(i);
+            Field field = fields.get(i);
+            SequenceDefinition sequence = original.sequence();
+            // Only temporary tables can share a sequence.
+            boolean sharesDefault = like.withDefaults() && (sequence == null || (temporary && model.isTemporary()));
+            if (sequence != null && (original.identity() == Identity.NONE
+                    ? like.withDefaults() && !sharesDefault
+                    : like.withIdentity())) {
+                field.identity = original.identity();
+                addSequence(field, sequence.restartedAt(sequence.start()));
+            } else if (sharesDefault) {
+                setDefault(field, original.initial());
+            }
+            field.column = field.column.withRemarks(like.withComments() ? model.columns().get(i).remarks() : "");
         }
+        added.addAll(ConstraintsDraft.copies(model, like));
     }
 
-    /** Adds columns. {@code sequenceOf} returns the default of one that has a sequence. */
-    void addColumns(List<RelationStatement.ColumnSpec> specs,
-            Function<RelationStatement.ColumnSpec, String> sequenceOf) {
-        List<String> values = specs.stream().map(spec -> cast(spec.initial(), spec.type())).toList();
-        List<Column> types = specs.isEmpty() ? List.of() : typesOf(values);
+    private void addColumns(List<RelationStatement.ColumnSpec> specs) {
+        List<Column> types = specs.isEmpty()
+                ? List.of()
+                : typesOf(specs.stream().map(spec -> cast(spec.initial(), spec.type())).toList());
         for (int i = 0; i < specs.size(); i++) {
             RelationStatement.ColumnSpec spec = specs.get(i);
-            fields.add(new Field(typed(spec.name(), types.get(i), !spec.notNull()),
-                    spec.sequence() == null ? spec.initial() : sequenceOf.apply(spec), spec.generatedAlways(),
-                    values.get(i)));
+            Field field = addField(spec.name(), types.get(i));
+            field.setNullable(!spec.notNull());
+            field.identity = spec.identity();
+            if (spec.sequence() != null) {
+                addSequence(field, spec.sequence());
+            } else {
+                setDefault(field, spec.initial());
+            }
+            field.source = converted(field.initial, spec.type(), field.column.id());
+            field.needsDefault = field.initial != null;
+            added.addAll(spec.constraints());
         }
+    }
+
+    private Field addField(String name, Column type) {
+        Field field = new Field(nextId++, spelling(name), TableColumn.of(name, Column.Type.TEXT, 0, 0, true));
+        setType(field, type);
+        fields.add(field);
+        return field;
+    }
+
+    private static void setType(Field field, Column type) {
+        boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
+        field.setColumn(storable(type), bounded ? type.precision() : 0, type.scale(), field.column.nullable());
+    }
+
+    private static Column.Type storable(Column column) {
+        if (column.type().isObjectName() || column.type().hasObjectNames()) {
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "a table cannot have a column of type " + column.type() + "; cast the column to text or oid");
+        }
+        return column.type() == Column.Type.NULL ? Column.Type.TEXT : column.type();
+    }
+
+    private void addSequence(Field field, SequenceDefinition sequence) {
+        String name = ConstraintsDraft.generatedName(lower(label + "_" + field.label), "_seq", this::isFree);
+        field.sequence = sequence.ownedBy(lower(label), name);
+        field.initial = SequenceFunctions.nextValueOf(name, temporary);
+    }
+
+    private void setDefault(Field field, @Nullable String expression) {
+        if (expression != null && !temporary) {
+            StatementRelations.requireSelfContained(expression, "a DEFAULT expression");
+        }
+        field.initial = expression;
     }
 
     /** A line break ends a comment in the expression. */
     private static String cast(@Nullable String expression, String type) {
         return "CAST((" + Objects.requireNonNullElse(expression, "NULL") + "\n) AS " + type + ")";
+    }
+
+    /** A cast would cut a text that is too long, whereas the table rejects it. */
+    private static String converted(@Nullable String expression, String type, Column.Type id) {
+        return cast(expression, id == Column.Type.VARCHAR ? "text" : type);
     }
 
     /** The planner resolves the types and checks the defaults. */
@@ -97,104 +266,223 @@ final class TableDraft {
         return typed.columns();
     }
 
-    private static TableColumn typed(String name, Column type, boolean nullable) {
-        boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
-        return TableColumn.of(name, TempCommands.storable(type), bounded ? type.precision() : 0, type.scale(),
-                nullable);
-    }
-
     void apply(Alteration alteration) {
         switch (alteration) {
             case Alteration.AddColumn add -> {
-                if (!add.ifNotExists() || find(add.column().name()) < 0) {
-                    addColumns(List.of(add.column()), _ -> {
-                        throw SqlState.NOT_SUPPORTED.failure("ALTER TABLE cannot add a serial or identity column")
-                                .withHint("use a new table");
-                    });
+                if (find(add.column().name()) == null) {
+                    addColumns(List.of(add.column()));
+                } else if (!add.ifNotExists()) {
+                    requireNewColumn(add.column().name());
                 }
             }
-            case Alteration.AddKey add -> keys.add(add.key());
+            case Alteration.AddConstraint add -> added.add(add.constraint());
             case Alteration.DropColumn drop -> {
-                if (!drop.ifExists() || find(drop.column()) >= 0) {
+                if (!drop.ifExists() || find(drop.column()) != null) {
                     fields.remove(require(drop.column()));
-                    keys.removeIf(key -> key.columns().contains(drop.column()));
+                    constraints.dropColumn(lower(drop.column()));
                 }
             }
-            case Alteration.RenameColumn(String old, String renamed) -> {
-                change(old, field -> field.with(renamed, field.column.nullable()));
-                keys.replaceAll(key -> new RelationStatement.IndexSpec(key.name(),
-                        key.columns().stream().map(column -> column.equals(old) ? renamed : column).toList(),
-                        key.unique(), key.primary()));
+            case Alteration.DropConstraint drop -> constraints.drop(drop.name(), drop.ifExists(), label);
+            case Alteration.RenameColumn(String old, String renamed) -> renameColumn(require(old), spelling(renamed));
+            case Alteration.RenameConstraint(String old, String renamed) ->
+                constraints.rename(old, spelling(renamed), label);
+            case Alteration.RenameTable(String renamed) -> {
+                if (renamed.equals(label) || !(renamed.equalsIgnoreCase(label) || isFree(renamed))) {
+                    throw ConstraintsDraft.taken(renamed);
+                }
+                label = spelling(renamed);
             }
-            case Alteration.RenameTable rename -> name = rename.newName();
-            case Alteration.SetNotNull set -> change(set.column(), field -> field.with(set.column(), !set.notNull()));
+            case Alteration.SetNotNull set -> setNotNull(require(set.column()), set.notNull());
             case Alteration.SetDefault set -> {
+                Field field = requireNoIdentity(require(set.column()));
                 typesOf(List.of(cast(set.expression(), "text")));
-                change(set.column(),
-                        field -> new Field(field.column, set.expression(), field.generatedAlways, field.source));
+                setDefault(field, set.expression());
+                newDefaults.add(field.label);
             }
-            case Alteration.SetType set -> change(set.column(), field -> new Field(
-                    typed(set.column(), typesOf(List.of(cast(null, set.type()))).getFirst(), field.column.nullable()),
-                    field.initial,
-                    field.generatedAlways,
-                    converted(Objects.requireNonNullElse(set.using(), field.source), set.type())));
+            case Alteration.SetType set -> changeType(require(set.column()), set);
+            case Alteration.Restart restart -> restart(require(restart.column()), restart.value());
+            case Alteration.DropIdentity drop -> dropIdentity(require(drop.column()), drop.ifExists());
+            case Alteration.SetComment(String column, String text) -> {
+                if (column == null) {
+                    comment = text;
+                } else {
+                    Field field = require(column);
+                    field.column = field.column.withRemarks(text);
+                }
+            }
+            case Alteration.SetOwner _ ->
+                throw SqlState.NOT_SUPPORTED.failure("a temporary table belongs to its session, and has no other owner");
         }
     }
 
-    /** A cast would cut a text that is too long, whereas the table rejects it. */
-    private String converted(String expression, String type) {
-        Column.Type id = typesOf(List.of(cast(null, type))).getFirst().type();
-        return cast(expression, id == Column.Type.VARCHAR ? "text" : type);
+    void dropIndex(String name) {
+        constraints.dropIndex(name, temporary);
     }
 
-    private void change(String column, UnaryOperator<Field> change) {
-        int index = require(column);
-        fields.set(index, change.apply(fields.get(index)));
+    private void renameColumn(Field field, String renamed) {
+        if (renamed.equals(field.label) || !renamed.equalsIgnoreCase(field.label)) {
+            requireNewColumn(renamed);
+        }
+        constraints.renameColumn(field.column.name(), renamed);
+        field.label = renamed;
+        field.setNullable(field.column.nullable());
     }
 
-    private int find(String column) {
-        return Iterables.indexOf(fields, field -> field.column.name().equals(column));
+    private void requireNewColumn(String column) {
+        if (find(column) != null) {
+            throw SqlState.DUPLICATE_COLUMN
+                    .failure("column \"" + column + "\" of relation \"" + label + "\" already exists");
+        }
     }
 
-    private int require(String column) {
-        int index = find(column);
-        if (index < 0) {
+    private void setNotNull(Field field, boolean notNull) {
+        if (!notNull && constraints.primaryKey().contains(requireNoIdentity(field).column.name())) {
+            throw SqlState.INVALID_TABLE_DEFINITION.failure("column \"" + field.label + "\" is in a primary key");
+        }
+        field.setNullable(!notNull);
+    }
+
+    private Field requireNoIdentity(Field field) {
+        if (field.identity != Identity.NONE) {
+            throw SqlState.SYNTAX_ERROR
+                    .failure("column \"" + field.label + "\" of relation \"" + label + "\" is an identity column")
+                    .withHint("use ALTER COLUMN ... DROP IDENTITY first");
+        }
+        return field;
+    }
+
+    private void changeType(Field field, Alteration.SetType set) {
+        TableColumn old = field.column;
+        setType(field, typesOf(List.of(cast(null, set.type()))).getFirst());
+        TableColumn now = field.column;
+        boolean keepsValues = (old.id() == now.id() || (TEXTS.contains(old.id()) && TEXTS.contains(now.id())))
+                && (now.precision() <= 0
+                        || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
+        convertsRows |= set.using() != null || !keepsValues;
+        field.source = converted(Objects.requireNonNullElse(set.using(), field.source), set.type(), now.id());
+        SequenceDefinition sequence = field.sequence;
+        if (sequence != null && field.identity != Identity.NONE) {
+            field.sequence = sequence.convertedTo(old.id(), now.id());
+        }
+    }
+
+    private void restart(Field field, @Nullable Long value) {
+        if (field.sequence == null) {
+            throw notIdentity(field);
+        }
+        field.sequence = field.sequence.restartedAt(value == null ? field.sequence.start() : value);
+        restarted.add(field.id);
+    }
+
+    /** Restarts all sequences, for TRUNCATE. */
+    void restartAll() {
+        fields.stream().filter(field -> field.sequence != null).forEach(field -> restart(field, null));
+    }
+
+    private void dropIdentity(Field field, boolean ifExists) {
+        if (field.identity != Identity.NONE) {
+            field.identity = Identity.NONE;
+            field.sequence = null;
+            field.initial = null;
+        } else if (!ifExists) {
+            throw notIdentity(field);
+        }
+    }
+
+    private RuntimeException notIdentity(Field field) {
+        return SqlState.WRONG_OBJECT_STATE
+                .failure("column \"" + field.label + "\" of relation \"" + label + "\" is not an identity column");
+    }
+
+    private @Nullable Field find(String column) {
+        String name = lower(column);
+        return fields.stream().filter(field -> field.column.name().equals(name)).findFirst().orElse(null);
+    }
+
+    private Field require(String column) {
+        Field field = find(column);
+        if (field == null) {
             throw SqlState.UNDEFINED_COLUMN
-                    .failure("column \"" + column + "\" of relation \"" + name + "\" does not exist");
+                    .failure("column \"" + column + "\" of relation \"" + label + "\" does not exist");
         }
-        return index;
+        return field;
     }
 
-    List<RelationStatement.IndexSpec> keys() {
-        return keys;
+    /** Returns the IDs of the columns whose sequences start again. */
+    Set<Integer> restarted() {
+        return restarted;
     }
 
-    /** Returns the select list that computes the new rows from the old table. */
-    String sources() {
-        return fields.stream().map(Field::source).collect(Collectors.joining(", "));
-    }
-
-    /** Returns the table without its indexes. */
-    TableDefinition table(TableDefinition.OnCommit onCommit) {
-        List<RelationStatement.IndexSpec> primary = keys.stream().filter(RelationStatement.IndexSpec::primary).toList();
-        if (primary.size() > 1) {
-            throw SqlState.INVALID_TABLE_DEFINITION
-                    .failure("multiple primary keys for table \"" + name + "\" are not allowed");
+    /**
+     * Computes the values that the new columns have in the stored rows. Returns false if the rows must be rewritten instead.
+     *
+     * @param constant returns the text form of a query's only value, or null for NULL
+     */
+    boolean keepsRows(Function<Prepared, @Nullable String> constant) {
+        for (Field field : fields) {
+            if (!convertsRows && field.needsDefault) {
+                Prepared value = plans.prepare("SELECT " + field.source, List.of());
+                convertsRows = value.plan().isVolatile();
+                String text = convertsRows ? null : constant.apply(value);
+                // The rewrite rejects a text that is too long, unless there are no rows.
+                convertsRows |= text != null && field.column.id() == Column.Type.VARCHAR && field.column.precision() > 0
+                        && text.length() > field.column.precision();
+                field.missing = text;
+                field.isFilled = text != null;
+            }
         }
+        return !convertsRows;
+    }
+
+    /** Returns the query that computes the rows of the draft from the old table. */
+    String rowsOf(TableDefinition old) {
+        return "SELECT " + fields.stream().map(field -> field.source + " AS " + CopyStatement.quoted(field.label))
+                .collect(Collectors.joining(", ")) + " FROM " + qualified(old);
+    }
+
+    static String qualified(TableDefinition table) {
+        return (table.isTemporary() ? TableDefinition.TEMP_SCHEMA : "nokv") + "." + CopyStatement.quoted(table.name());
+    }
+
+    /** Returns the NOT NULL columns in which existing rows may have a NULL. */
+    List<String> unverifiedColumns() {
+        return fields.stream().filter(field -> !field.column.nullable() && !field.isFilled).map(field -> field.label)
+                .toList();
+    }
+
+    /** Returns the checks of {@link #table} that existing rows may violate. */
+    List<TableDefinition.Check> unverifiedChecks(TableDefinition table) {
+        return table.checks().stream().filter(check -> convertsRows || constraints.isNew(check.name())).toList();
+    }
+
+    /** Validates the draft, and returns its definition without storage. */
+    TableDefinition table() {
         if (fields.isEmpty()) {
             throw SqlState.NOT_SUPPORTED.failure("a table without columns is not supported");
         }
-        List<TableColumn> columns = new ArrayList<>();
-        List<TableDefinition.Field> properties = new ArrayList<>();
-        for (Field field : fields) {
-            String column = field.column.name();
-            columns.add(field.with(column, field.column.nullable()
-                    && primary.stream().noneMatch(key -> key.columns().contains(column))).column);
-            properties.add(new TableDefinition.Field(columns.size(), column, field.initial, null,
-                    field.generatedAlways ? TableDefinition.Identity.ALWAYS : TableDefinition.Identity.NONE, null));
+        if (fields.size() > TableDefinition.MAX_COLUMNS && !temporary) {
+            throw SqlState.TOO_MANY_COLUMNS
+                    .failure("a table can have at most " + TableDefinition.MAX_COLUMNS + " columns");
         }
-        TempCommands.requireDistinct(columns.stream().map(TableColumn::name).toList());
-        return new TableDefinition(name, name, "", List.copyOf(columns), List.copyOf(properties), List.of(), List.of(),
-                onCommit, columns.size() + 1, null);
+        requireDistinct(fields.stream().map(field -> field.label).toList());
+        List<String> names = fields.stream().map(field -> field.column.name()).toList();
+        for (RelationStatement.Constraint constraint : added) {
+            constraints.add(constraint, label, names, nextId++, this::spelling);
+        }
+        added.clear();
+        constraints.primaryKey().forEach(column -> require(column).setNullable(false));
+        List<TableColumn> columns = fields.stream().map(field -> field.column).toList();
+        TableDefinition table = new TableDefinition(lower(label), label, comment, columns,
+                fields.stream().map(field -> new TableDefinition.Field(field.id, field.label, field.initial,
+                        convertsRows ? null : field.missing, field.identity,
+                        field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name())))
+                        .toList(),
+                constraints.indexes(columns), constraints.checks(names), onCommit, nextId, null);
+        String alone = qualified(table);
+        unverifiedChecks(table).forEach(
+                check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table));
+        newDefaults.stream().filter(column -> !temporary && find(column) != null).forEach(
+                column -> plans.validate("UPDATE " + alone + " SET " + CopyStatement.quoted(column) + " = DEFAULT", table));
+        return table;
     }
 }

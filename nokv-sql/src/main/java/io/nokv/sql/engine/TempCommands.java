@@ -2,27 +2,20 @@ package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
-import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempSequence;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The execution of statements that define temporary tables, sequences and views. Each returns the schema after it, and modifies nothing. */
@@ -35,17 +28,7 @@ final class TempCommands {
         this.plans = plans;
     }
 
-    /** Returns false for a statement about stored views. */
-    boolean handles(RelationStatement statement) {
-        return switch (statement) {
-            case RelationStatement.CreateView view -> view.temporary();
-            case RelationStatement.DropViews drop -> drop.names().stream().anyMatch(this::isTemporary);
-            case RelationStatement.GrantViews _ -> false;
-            default -> true;
-        };
-    }
-
-    /** Executes a statement that {@link #handles} accepts, other than CREATE TABLE AS and ALTER TABLE. */
+    /** Executes a statement about temporary relations, other than CREATE TABLE AS and ALTER TABLE. */
     TempSchema apply(RelationStatement statement) {
         return switch (statement) {
             case RelationStatement.CreateTable table -> create(table);
@@ -63,169 +46,83 @@ final class TempCommands {
                 analyze.queries().forEach(query -> plans.prepare(query, List.of()));
                 yield tables.current();
             }
-            case RelationStatement.CreateTableAs _,RelationStatement.AlterTable _,RelationStatement.GrantViews _ ->
+            case RelationStatement.CreateTableAs _,RelationStatement.AlterTable _,RelationStatement.Grant _,RelationStatement.GrantCreate _ ->
                 throw new AssertionError(statement);
         };
     }
 
     /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
     boolean isNew(String name, boolean ifNotExists) {
-        TempDefinitions existing = tables.current().definitions();
-        boolean taken = existing.has(name) || existing.tableOfIndex(name).isPresent()
-                || tables.current().sequences().containsKey(name);
+        boolean taken = isTaken(name);
         if (taken && !ifNotExists) {
-            throw SqlState.DUPLICATE_TABLE.failure("relation \"" + name + "\" already exists");
+            throw ConstraintsDraft.taken(name);
         }
         return !taken;
     }
 
+    private boolean isTaken(String name) {
+        TempDefinitions existing = tables.current().definitions();
+        return existing.has(name) || existing.tableOfIndex(name).isPresent()
+                || tables.current().sequences().containsKey(name);
+    }
+
     private TempSchema create(RelationStatement.CreateTable statement) {
-        if (!isNew(statement.name(), statement.ifNotExists())) {
+        if (!isNew(statement.table().name(), statement.table().ifNotExists())) {
             return tables.current();
         }
-        TableDraft draft = new TableDraft(statement.name(), plans);
-        RelationStatement.Like like = statement.like();
-        if (like != null) {
-            draft.addLike(like,
-                    like.table().mayBeTemporary()
-                            ? tables.current().definitions().tables().get(like.table().name())
-                            : null);
-        }
-        List<TempSequence> sequences = new ArrayList<>();
-        draft.addColumns(statement.columns(), spec -> {
-            String stem = statement.name() + "_" + spec.name() + "_seq";
-            String name = stem;
-            for (int i = 1; !isNew(name, true); i++) {
-                name = stem + i;
-            }
-            sequences.add(new TempSequence(Objects.requireNonNull(spec.sequence()).ownedBy(statement.name(), name)));
-            return SequenceFunctions.nextValueOf(name);
-        });
-        draft.keys().addAll(statement.keys());
-        TempSchema schema = tables.current().with(tables.create(withIndexes(draft, statement.onCommit(), List.of())));
-        for (TempSequence sequence : sequences) {
-            schema = schema.with(sequence);
+        TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
+        draft.add(statement);
+        TableDefinition table = draft.table();
+        TempSchema schema = tables.current().with(tables.create(table));
+        for (SequenceDefinition sequence : table.sequences()) {
+            schema = schema.with(new TempSequence(sequence));
         }
         return schema;
     }
 
-    /** @param own the indexes whose names the table has already */
-    private TableDefinition withIndexes(TableDraft draft, TableDefinition.OnCommit onCommit, List<TableDefinition.Index> own) {
-        TableDefinition table = draft.table(onCommit);
-        Set<String> reusable = own.stream().map(TableDefinition.Index::name).collect(Collectors.toCollection(HashSet::new));
-        for (RelationStatement.IndexSpec key : draft.keys()) {
-            table = withIndex(table, key, reusable.remove(key.name()));
-        }
-        return table;
-    }
-
     /**
-     * A table after ALTER TABLE.
+     * The result of ALTER TABLE, which always copies the rows.
      *
-     * @param schema has the table without rows
-     * @param query computes its rows from the old table
+     * @param query computes the rows from the old table
+     * @param checks those that the rows may violate
+     * @param newSequences those that are added or restarted, and must be installed before the query runs
      */
-    record Altered(TempSchema schema, TableDefinition table, String query) {}
+    record Altered(String oldName, TableDefinition table, String query, List<TableDefinition.Check> checks,
+            List<TempSequence> newSequences) {}
 
     /** Returns null if the table does not exist and that is no error. */
     @Nullable
     Altered alter(RelationStatement.AlterTable statement) {
-        TempSchema schema = tables.current();
-        if (statement.ifExists() && !isTemporary(statement.name()) && !isBuiltIn(statement.name())) {
+        if (statement.ifExists() && !exists(statement.name())) {
             return null;
         }
-        TableDefinition old = table(schema, statement.name()).table();
-        TableDraft draft = TableDraft.of(old, plans);
+        TableDefinition old = table(tables.current(), statement.name()).table();
+        TableDraft draft = TableDraft.of(old, plans, this::isTaken);
         statement.alterations().forEach(draft::apply);
-        TableDefinition table = withIndexes(draft, old.onCommit(), old.indexes());
-        if (!table.name().equals(old.name())) {
-            isNew(table.name(), false);
-            List<TempSequence> sequences = schema.sequencesOf(old.name());
-            schema = schema.without(old.name());
-            for (TempSequence sequence : sequences) {
-                schema = schema.with(sequence.ownedBy(table.name()));
-            }
-        }
-        String query = "SELECT " + draft.sources() + " FROM " + TableDefinition.TEMP_SCHEMA + "."
-                + CopyStatement.quoted(old.name());
+        TableDefinition table = draft.table();
+        String query = draft.rowsOf(old);
         if (!plans.prepare(query, List.of()).parameters().isEmpty()) {
             throw SqlState.UNDEFINED_PARAMETER.failure("ALTER TABLE cannot have parameters");
         }
-        return new Altered(schema.with(tables.create(table)), table, query);
+        return new Altered(old.name(), table, query, draft.unverifiedChecks(table), table.fields().stream()
+                .filter(field -> field.id() >= old.nextId() || draft.restarted().contains(field.id()))
+                .map(TableDefinition.Field::sequence).filter(Objects::nonNull).map(TempSequence::new).toList());
     }
 
-    /** Returns the empty table for CREATE TABLE AS. Its columns have no lengths or constraints. */
+    /** Returns the schema in which an altered table without rows has replaced the old one. */
+    TempSchema withEmptyTable(Altered altered) {
+        TempSchema schema = tables.current().without(altered.oldName).with(tables.create(altered.table));
+        for (SequenceDefinition sequence : altered.table.sequences()) {
+            schema = schema.with(Objects.requireNonNull(tables.current().sequences().get(sequence.name())).as(sequence));
+        }
+        return schema;
+    }
+
+    /** Returns the empty table for CREATE TABLE AS. */
     TempRows create(RelationStatement.CreateTableAs statement, List<Column> result) {
-        return tables.create(TableDefinition.plain(statement.name(),
-                renamed(result, statement.columns()).stream()
-                        .map(column -> TableColumn.of(column.label(), storable(column), 0, 0, true)).toList(),
-                statement.onCommit()));
-    }
-
-    static Column.Type storable(Column column) {
-        if (column.type().isObjectName() || column.type().hasObjectNames()) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("a table cannot have a column of type " + column.type() + "; cast the column"
-                            + " to text or oid");
-        }
-        return column.type() == Column.Type.NULL ? Column.Type.TEXT : column.type();
-    }
-
-    /** Gives the first columns of a query new names, and checks that all names differ. */
-    static List<Column> renamed(List<Column> columns, List<String> names) {
-        if (names.size() > columns.size()) {
-            throw SqlState.SYNTAX_ERROR
-                    .failure(names.size() + " column names are specified, but the query returns fewer columns");
-        }
-        List<Column> renamed = IntStream.range(0, columns.size()).mapToObj(i -> columns.get(i)
-                .withLabel(i < names.size() ? names.get(i) : columns.get(i).label().toLowerCase(Locale.ROOT))).toList();
-        requireDistinct(renamed.stream().map(Column::label).toList());
-        return renamed;
-    }
-
-    static void requireDistinct(List<String> names) {
-        Set<String> seen = new HashSet<>(Set.of(TableDefinition.ROW_NUMBER));
-        for (String name : names) {
-            if (!seen.add(name)) {
-                throw SqlState.DUPLICATE_COLUMN.failure("column \"" + name + "\" specified more than once");
-            }
-        }
-    }
-
-    private TableDefinition withIndex(TableDefinition table, RelationStatement.IndexSpec spec, boolean keepsName) {
-        List<Integer> columns = new ArrayList<>();
-        for (String name : spec.columns()) {
-            int column = table.columnNames().indexOf(name);
-            if (column < 0) {
-                throw SqlState.UNDEFINED_COLUMN
-                        .failure("column \"" + name + "\" does not exist in table " + table.name());
-            }
-            if (Set.of(Column.Type.JSON, Column.Type.JSON_ARRAY).contains(table.columns().get(column).id())) {
-                throw SqlState.UNDEFINED_OBJECT
-                        .failure(
-                                "column \"" + name + "\" of type json cannot be a primary or unique key;"
-                                        + " use jsonb");
-            }
-            if (!columns.contains(column)) {
-                columns.add(column);
-            }
-        }
-        String stem = table.name()
-                + (spec.primary()
-                        ? "_pkey"
-                        : "_" + String.join("_", spec.columns()) + (spec.unique() ? "_key" : "_idx"));
-        String name = spec.name() == null ? stem : spec.name();
-        for (int i = 1; !keepsName && (!isNew(name, spec.name() == null) || hasIndex(table, name)); i++) {
-            name = stem + i;
-        }
-        List<TableDefinition.Index> indexes = new ArrayList<>(table.indexes());
-        indexes.add(new TableDefinition.Index(table.nextId(), name, List.copyOf(columns), List.of(), spec.unique(), spec.primary(),
-                spec.primary()));
-        return table.withIndexes(indexes);
-    }
-
-    private static boolean hasIndex(TableDefinition table, String name) {
-        return table.indexes().stream().anyMatch(index -> index.name().equals(name));
+        TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
+        draft.addResult(result, statement.columns());
+        return tables.create(draft.table());
     }
 
     private TempSchema create(RelationStatement.CreateIndex statement) {
@@ -234,9 +131,12 @@ final class TempCommands {
         }
         TempRows rows = table(tables.current(), statement.table());
         String name = statement.index().name();
-        return name != null && !isNew(name, statement.ifNotExists())
-                ? tables.current()
-                : tables.current().with(redefined(rows, withIndex(rows.table(), statement.index(), false)));
+        if (name != null && !isNew(TableDraft.lower(name), statement.ifNotExists())) {
+            return tables.current();
+        }
+        TableDraft draft = TableDraft.of(rows.table(), plans, this::isTaken);
+        draft.apply(new Alteration.AddConstraint(statement.index()));
+        return tables.current().with(redefined(rows, draft.table()));
     }
 
     /** Returns whether DROP INDEX names an index of a temporary table. */
@@ -250,11 +150,9 @@ final class TempCommands {
             TableDefinition table = schema.definitions().tableOfIndex(name).orElseThrow(() -> SqlState.UNDEFINED_OBJECT
                     .failure("DROP INDEX cannot mix temporary and other indexes: index \"" + name
                             + "\" is not an index of a temporary table; drop it in a separate statement"));
-            if (table.indexes().stream().anyMatch(index -> index.primary() && index.name().equals(name))) {
-                throw SqlState.DEPENDENT_OBJECTS.failure("cannot drop index " + name + ", which is a primary key");
-            }
-            schema = schema.with(redefined(schema.rows(table.name()),
-                    table.withIndexes(table.indexes().stream().filter(index -> !index.name().equals(name)).toList())));
+            TableDraft draft = TableDraft.of(table, plans, this::isTaken);
+            draft.dropIndex(name);
+            schema = schema.with(redefined(schema.rows(table.name()), draft.table()));
         }
         return schema;
     }
@@ -268,7 +166,7 @@ final class TempCommands {
     private TempSchema drop(RelationStatement.DropTables statement) {
         TempSchema schema = tables.current();
         for (RelationStatement.Name name : new LinkedHashSet<>(statement.names())) {
-            if (!statement.ifExists() || isTemporary(name) || isBuiltIn(name)) {
+            if (!statement.ifExists() || exists(name)) {
                 schema = schema.without(table(schema, name).table().name());
             }
         }
@@ -281,7 +179,7 @@ final class TempCommands {
             schema = schema.with(tables.create(table(schema, name).table()));
             if (statement.restartsIdentity()) {
                 for (TempSequence sequence : schema.sequencesOf(name.name())) {
-                    schema = schema.with(new TempSequence(sequence.definition()));
+                    schema = schema.with(new TempSequence(sequence.definition().restartedAt(sequence.definition().start())));
                 }
             }
         }
@@ -311,6 +209,14 @@ final class TempCommands {
         return name.mayBeTemporary() && tables.current().definitions().has(name.name());
     }
 
+    private boolean exists(RelationStatement.Name name) {
+        return isTemporary(name) || isBuiltIn(name) || isStoredView(name);
+    }
+
+    private boolean isStoredView(RelationStatement.Name name) {
+        return name.mayBeStored() && plans.hasStoredView(name.name());
+    }
+
     private static boolean isBuiltIn(RelationStatement.Name name) {
         return Catalog.isReserved(Objects.requireNonNullElse(name.schema(), Catalog.SCHEMA), name.name());
     }
@@ -320,13 +226,13 @@ final class TempCommands {
         if (name.mayBeTemporary() && rows != null) {
             return rows;
         }
-        if (isTemporary(name)) {
+        if (isTemporary(name) || isStoredView(name)) {
             throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + name.name() + "\" is not a table");
         }
         throw isBuiltIn(name)
                 ? SqlState.NOT_SUPPORTED
                         .failure(name.name()
-                                + " is built in; only temporary tables can be altered, dropped or truncated")
+                                + " is built in; only your own tables can be altered, dropped or truncated")
                 : SqlState.UNDEFINED_TABLE.failure("table \"" + name.name() + "\" does not exist");
     }
 

@@ -18,9 +18,11 @@ import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempStorage;
 import io.nokv.sql.temp.TempWriter;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -37,6 +39,7 @@ final class TempTables implements AutoCloseable {
     private final Supplier<Stream<TempSchema>> beingRead;
     private final Set<TempStorage> storages = new HashSet<>();
     private final TreeMap<Integer, TempSchema> savepoints = new TreeMap<>();
+    private final Map<Long, Long> lastValues = new ConcurrentHashMap<>();
     private TempSchema committed = TempSchema.EMPTY;
     private Workspace workspace;
     private boolean mayOverdraw;
@@ -49,7 +52,7 @@ final class TempTables implements AutoCloseable {
         this.memory = new Reservation(engine.serverMemory().sessions(), 0);
         this.viewMemory = new Reservation(engine.serverMemory().sessions(), 0);
         this.beingRead = beingRead;
-        this.workspace = new Workspace(scratch, committed, random);
+        this.workspace = new Workspace(scratch, committed, random, lastValues);
     }
 
     Workspace workspace() {
@@ -76,7 +79,7 @@ final class TempTables implements AutoCloseable {
         if (viewBytes > viewMemory.bytes()) {
             viewMemory.resize(viewBytes);
         }
-        workspace = new Workspace(scratch, schema, random);
+        workspace = new Workspace(scratch, schema, random, lastValues);
     }
 
     private static long viewBytes(TempSchema schema) {
@@ -125,6 +128,11 @@ final class TempTables implements AutoCloseable {
     void rollbackTo(int mark) {
         set(Objects.requireNonNull(savepoints.get(mark)));
         savepoints.tailMap(mark, false).clear();
+        releaseUnused();
+    }
+
+    void release(int mark) {
+        savepoints.remove(mark);
         releaseUnused();
     }
 

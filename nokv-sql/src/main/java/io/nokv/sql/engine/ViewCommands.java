@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.StoredViewDefinitions;
@@ -19,8 +20,13 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
             case RelationStatement.CreateView view -> create(view);
             case RelationStatement.DropViews drop ->
                 owned(drop.names(), drop.ifExists()).forEach(name -> store.drop(views.mount(), name));
-            case RelationStatement.GrantViews grant -> owned(grant.names(), false)
-                    .forEach(name -> store.setReaders(views.mount(), name, grant.users(), grant.grant()));
+            case RelationStatement.Grant grant -> {
+                List<String> names = owned(grant.names(), false);
+                if ((grant.privileges() & StoredTable.SELECT) == 0) {
+                    throw SqlState.NOT_SUPPORTED.failure("a view is not updatable, so its only privilege is SELECT");
+                }
+                names.forEach(name -> store.setReaders(views.mount(), name, grant.users(), grant.grant()));
+            }
             default -> throw new AssertionError(statement);
         }
     }
@@ -52,6 +58,9 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
                             + " grant access, use GRANT ... ON MOUNT name or ON DIRECTORY '/path'");
         }
         boolean found = name.mayBeStored() && views.find(name.name()) != null;
+        if (!found && plans.table(name) != null) {
+            throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + name.name() + "\" is not a view");
+        }
         if (!found && !optional) {
             throw SqlState.UNDEFINED_TABLE.failure("view \"" + name.name() + "\" does not exist");
         }

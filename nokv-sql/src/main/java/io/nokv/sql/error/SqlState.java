@@ -20,6 +20,9 @@ public enum SqlState {
     UNDEFINED_SETTING("42704"), NOT_PERMITTED("42501"), NOT_SUPPORTED("0A000"),
     INVALID_TABLE_DEFINITION("42P16"), WRONG_OBJECT_TYPE("42809"), STATEMENT_TOO_COMPLEX("54001"),
     LIMIT_EXCEEDED("54000"), WINDOWING_ERROR("42P20"),
+    DUPLICATE_OBJECT("42710"), INVALID_SCHEMA("3F000"), TOO_MANY_COLUMNS("54011"),
+    /** A table was redefined after the statement was planned. The session plans it again, so clients rarely see this. */
+    STALE_DEFINITION("40001"),
     // Roles.
     DEPENDENT_OBJECTS("2BP01"), INVALID_GRANT("0LP01"),
     // Data.

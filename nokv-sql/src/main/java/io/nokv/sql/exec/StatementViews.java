@@ -2,6 +2,7 @@ package io.nokv.sql.exec;
 
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
@@ -19,6 +20,7 @@ public final class StatementViews {
     private final Map<Long, NamespaceView> others = new TreeMap<>();
     /** The latest version when AS OF was first evaluated, or 0 before that. The parts of a statement share it. */
     private final AtomicLong latest;
+    private final @Nullable NamespaceTxn transaction;
     private NamespaceView current;
     /** The last result of {@link #withoutTrash}, and its argument. */
     private @Nullable NamespaceView tables;
@@ -28,6 +30,7 @@ public final class StatementViews {
     StatementViews(LocalNamespace namespace, NamespaceView current) {
         this.namespace = namespace;
         this.current = current;
+        this.transaction = current instanceof NamespaceTxn txn ? txn : null;
         this.ownsCurrent = false;
         this.latest = new AtomicLong();
     }
@@ -36,6 +39,7 @@ public final class StatementViews {
     StatementViews(StatementViews whole) {
         this.namespace = whole.namespace;
         this.current = whole.open(whole.current.version());
+        this.transaction = null;
         this.ownsCurrent = true;
         this.latest = whole.latest;
     }
@@ -43,6 +47,11 @@ public final class StatementViews {
     /** Returns the statement's own view, which includes the changes of its transaction. */
     public NamespaceView current() {
         return current;
+    }
+
+    /** Returns the transaction in which the statement runs, even while it reads a frozen view. Returns null if it has a view of its own. */
+    public @Nullable NamespaceTxn transaction() {
+        return transaction;
     }
 
     /** Switches between the statement's transaction and a frozen view of it. */

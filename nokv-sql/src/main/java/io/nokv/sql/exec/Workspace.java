@@ -5,11 +5,16 @@ import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempSequence;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a session that its statements read beside the namespace. */
-public record Workspace(TemporarySpace scratch, TempSchema temporary, SessionRandom random) {
+/**
+ * The state of a session that its statements read beside the namespace.
+ *
+ * @param lastValues the results of {@code currval} for the sequences of permanent tables, by counter
+ */
+public record Workspace(TemporarySpace scratch, TempSchema temporary, SessionRandom random, Map<Long, Long> lastValues) {
     /** The states of the session's generators: that of {@code random()}, and the sequences in the order of their names. */
     public record Position(SessionRandom.@Nullable State random, List<TempSequence.State> sequences) {}
 

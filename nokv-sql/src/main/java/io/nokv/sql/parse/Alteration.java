@@ -2,15 +2,19 @@ package io.nokv.sql.parse;
 
 import org.jspecify.annotations.Nullable;
 
-/** One action of ALTER TABLE. Names are in lower case, and types and expressions are text. */
+/** One action of ALTER TABLE. Names are spelled as they were quoted, and types and expressions are text. */
 public sealed interface Alteration {
     record AddColumn(RelationStatement.ColumnSpec column, boolean ifNotExists) implements Alteration {}
 
-    record AddKey(RelationStatement.IndexSpec key) implements Alteration {}
+    record AddConstraint(RelationStatement.Constraint constraint) implements Alteration {}
 
     record DropColumn(String column, boolean ifExists) implements Alteration {}
 
+    record DropConstraint(String name, boolean ifExists) implements Alteration {}
+
     record RenameColumn(String column, String newName) implements Alteration {}
+
+    record RenameConstraint(String name, String newName) implements Alteration {}
 
     record RenameTable(String newName) implements Alteration {}
 
@@ -20,4 +24,15 @@ public sealed interface Alteration {
     record SetDefault(String column, @Nullable String expression) implements Alteration {}
 
     record SetType(String column, String type, @Nullable String using) implements Alteration {}
+
+    /** RESTART of a serial or identity column, without a value at its start. */
+    record Restart(String column, @Nullable Long value) implements Alteration {}
+
+    record DropIdentity(String column, boolean ifExists) implements Alteration {}
+
+    /** OWNER TO, without a name for CURRENT_USER. */
+    record SetOwner(@Nullable String user) implements Alteration {}
+
+    /** COMMENT ON a column, or without one on the table. An empty text removes the comment. */
+    record SetComment(@Nullable String column, String text) implements Alteration {}
 }

@@ -34,7 +34,8 @@ public sealed interface IndexStatement extends ParsedStatement {
         return SqlState.NOT_SUPPORTED.failure(
                 "this kind of index is not supported")
                 .withHint("use CREATE INDEX ON files (column, ...) with name, extension, size,"
-                        + " mtime, uid or gid, or CREATE INDEX ON xattrs (value) WHERE name = 'user.label'");
+                        + " mtime, uid or gid, or CREATE INDEX ON xattrs (value) WHERE name = 'user.label';"
+                        + " on your own tables, use a list of columns without WHERE");
     }
 
     /** As PostgreSQL tells what was done. */

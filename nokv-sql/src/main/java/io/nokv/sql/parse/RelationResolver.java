@@ -5,12 +5,12 @@ import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlNode;
 import org.jspecify.annotations.Nullable;
 
-/** The source of the relations that users define: temporary tables and views. */
+/** The source of the relations that users define: tables and views. */
 public interface RelationResolver {
-    /** Qualifies the temporary tables in a query and expands its views. May modify the tree. */
+    /** Qualifies the user-defined tables in a query and expands its views. May modify the tree. */
     SqlNode resolve(SqlNode query);
 
-    /** Returns the temporary table with this name, or null if there is none. Fails with 0A000 for a view. */
+    /** Returns the temporary or permanent table with this name, or null if there is none. Fails with 0A000 for a view. */
     @Nullable
     TableDefinition target(SqlIdentifier name);
 

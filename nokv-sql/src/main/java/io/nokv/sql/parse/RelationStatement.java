@@ -4,25 +4,32 @@ import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import java.util.List;
+import java.util.Locale;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that defines or removes a temporary table, a sequence or a view. Names are in lower case. */
+/** A statement that defines or removes a table, a sequence or a view. New tables, columns and constraints are spelled as they were quoted. */
 public sealed interface RelationStatement extends ParsedStatement {
     /** Returns PostgreSQL's command tag. */
     String tag();
 
     /**
-     * The name of a relation.
+     * The name of a relation, in lower case.
      *
      * @param schema null if it is not qualified
      */
     record Name(@Nullable String schema, String name) {
+        public static Name of(SqlIdentifier name) {
+            return new Name(name.isSimple() ? null : String.join(".", name.skipLast(1).names).toLowerCase(Locale.ROOT),
+                    name.names.getLast().toLowerCase(Locale.ROOT));
+        }
+
         public boolean mayBeTemporary() {
             return schema == null || schema.equals(TableDefinition.TEMP_SCHEMA);
         }
 
         public boolean mayBeStored() {
-            return schema == null || schema.equalsIgnoreCase(Catalog.SCHEMA);
+            return schema == null || Catalog.isStoredSchema(schema);
         }
     }
 
@@ -34,12 +41,30 @@ public sealed interface RelationStatement extends ParsedStatement {
      * @param sequence null unless it is a serial or identity column
      */
     record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial,
-            @Nullable SequenceDefinition sequence, boolean generatedAlways) {}
+            @Nullable SequenceDefinition sequence, TableDefinition.Identity identity, List<Constraint> constraints) {}
 
-    /** An index, or a PRIMARY KEY or UNIQUE constraint. A null name is generated. */
-    record IndexSpec(@Nullable String name, List<String> columns, boolean unique, boolean primary) {}
+    /** A constraint or an index. A null name is generated. */
+    sealed interface Constraint {}
 
-    record CreateTable(String name, boolean ifNotExists, List<ColumnSpec> columns, List<IndexSpec> keys,
+    /**
+     * An index, or a PRIMARY KEY or UNIQUE constraint.
+     *
+     * @param descending those of the columns that are declared DESC
+     * @param constraint false for CREATE INDEX
+     */
+    record IndexSpec(@Nullable String name, List<String> columns, List<String> descending, boolean unique,
+            boolean primary, boolean constraint) implements Constraint {}
+
+    record CheckSpec(@Nullable String name, String expression) implements Constraint {}
+
+    /** The table that a statement creates. */
+    record NewTable(String label, boolean temporary, boolean ifNotExists) {
+        public String name() {
+            return label.toLowerCase(Locale.ROOT);
+        }
+    }
+
+    record CreateTable(NewTable table, List<ColumnSpec> columns, List<Constraint> constraints,
             TableDefinition.OnCommit onCommit, @Nullable Like like) implements RelationStatement {
         @Override
         public String tag() {
@@ -47,19 +72,20 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    /** The table from which CREATE TABLE copies its first columns, and whether it copies their defaults and indexes too. */
-    record Like(Name table, boolean withDefaults, boolean withIndexes) {}
+    /** The table from which CREATE TABLE copies its first columns, and what else it copies. */
+    record Like(Name table, boolean withDefaults, boolean withIndexes, boolean withChecks, boolean withIdentity,
+ boolean withComments) {}
 
-    /** ALTER TABLE. */
+    /** ALTER TABLE, or COMMENT ON a table or a column. */
     record AlterTable(Name name, boolean ifExists, List<Alteration> alterations) implements RelationStatement {
         @Override
         public String tag() {
-            return "ALTER TABLE";
+            return alterations.getFirst() instanceof Alteration.SetComment ? "COMMENT" : "ALTER TABLE";
         }
     }
 
     /** CREATE TABLE AS. {@code columns} rename the first columns of the query. */
-    record CreateTableAs(String name, boolean ifNotExists, List<String> columns, TableDefinition.OnCommit onCommit,
+    record CreateTableAs(NewTable table, List<String> columns, TableDefinition.OnCommit onCommit,
             String query, boolean withData) implements RelationStatement {
         @Override
         public String tag() {
@@ -132,8 +158,25 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    /** GRANT or REVOKE of SELECT on stored views. */
-    record GrantViews(boolean grant, List<Name> names, List<String> users) implements RelationStatement {
+    /**
+     * GRANT or REVOKE of the privilege to create tables.
+     *
+     * @param mounts empty for the session's mount
+     */
+    record GrantCreate(boolean grant, List<String> mounts, List<String> users) implements RelationStatement {
+        @Override
+        public String tag() {
+            return grant ? "GRANT" : "REVOKE";
+        }
+    }
+
+    /**
+     * GRANT or REVOKE on permanent tables or on stored views.
+     *
+     * @param privileges bits of {@link io.nokv.fsmeta.api.StoredTable}
+     * @param names empty for all tables of the session's mount
+     */
+    record Grant(boolean grant, int privileges, List<Name> names, List<String> users) implements RelationStatement {
         @Override
         public String tag() {
             return grant ? "GRANT" : "REVOKE";

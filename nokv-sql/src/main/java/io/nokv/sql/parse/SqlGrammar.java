@@ -59,14 +59,14 @@ public final class SqlGrammar {
         this.catalog = reader(root);
     }
 
-    private SqlGrammar(SqlGrammar shared, Collection<TableDefinition> temporary, List<TableDefinition.Relation> returned) {
+    private SqlGrammar(SqlGrammar shared, Collection<TableDefinition> defined, List<TableDefinition.Relation> returned) {
         this.types = shared.types;
-        this.catalog = reader(Catalog.withTemporary(shared.catalog.getRootSchema(), temporary, returned));
+        this.catalog = reader(Catalog.with(shared.catalog.getRootSchema(), defined, returned));
     }
 
-    /** Returns a grammar whose catalog also has these temporary tables, and these results of changes in WITH. */
-    public SqlGrammar with(Collection<TableDefinition> temporary, List<TableDefinition.Relation> returned) {
-        return temporary.isEmpty() && returned.isEmpty() ? this : new SqlGrammar(this, temporary, returned);
+    /** Returns a grammar whose catalog also has these tables, and these results of changes in WITH. */
+    public SqlGrammar with(Collection<TableDefinition> defined, List<TableDefinition.Relation> returned) {
+        return defined.isEmpty() && returned.isEmpty() ? this : new SqlGrammar(this, defined, returned);
     }
 
     private CalciteCatalogReader reader(CalciteSchema root) {

@@ -4,22 +4,41 @@ import static io.nokv.sql.api.Column.Type.BIGINT;
 import static io.nokv.sql.api.Column.Type.BOOLEAN;
 import static io.nokv.sql.api.Column.Type.TEXT;
 
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.Sequence;
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
 import io.nokv.sql.temp.TempSchema;
-import io.nokv.sql.temp.TempSequence;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The functions that use temporary sequences. They take the name of a sequence as text, and resolve it each time they run. */
+/** The functions that use sequences. They take the name of a sequence as text, and resolve it each time they run. */
 public final class SequenceFunctions {
+    /** A name in lower case. The schema is null if it is not qualified. */
+    private record Name(@Nullable String schema, String name) {
+        boolean mayBeTemporary() {
+            return schema == null || schema.equals(TableDefinition.TEMP_SCHEMA);
+        }
+
+        boolean mayBeStored() {
+            return schema == null || Catalog.isStoredSchema(schema);
+        }
+    }
+
     private SequenceFunctions() {}
 
-    /** Returns the text of an expression that draws from a sequence. */
-    public static String nextValueOf(String sequence) {
-        return "nextval(" + Identifiers.literal(Identifiers.quote(sequence)) + ")";
+    /** Returns the text of an expression that draws from a sequence. That of a permanent table is qualified, so that no temporary one can hide it. */
+    public static String nextValueOf(String sequence, boolean temporary) {
+        return "nextval(" + Identifiers.literal((temporary ? "" : "nokv.") + Identifiers.quote(sequence)) + ")";
     }
 
     static void register(CatalogFunctions into) {
@@ -35,32 +54,49 @@ public final class SequenceFunctions {
 
     /** Returns the name of the sequence that fills a column, or null. */
     static @Nullable String ofColumn(CatalogSnapshot catalog, String table, String column) {
-        TempSchema schema = catalog.execution().terms().workspace().temporary();
-        TableDefinition found = schema.definitions().tables().get(unqualified(table));
-        return found == null
+        Execution execution = catalog.execution();
+        Name name = name(table);
+        TableDefinition found = name.mayBeTemporary()
+                ? execution.terms().workspace().temporary().definitions().tables().get(name.name())
+                : null;
+        if (found == null && name.mayBeStored()) {
+            StoredTable stored = StoredTables.find(execution.views().current(), execution.mount(), name.name());
+            found = stored == null ? null : DefinitionCodec.decode(execution.mount(), stored);
+        }
+        int position = found == null ? -1 : found.columnNames().indexOf(column.toLowerCase(Locale.ROOT));
+        SequenceDefinition sequence = found == null || position < 0 ? null : found.fields().get(position).sequence();
+        return found == null || sequence == null
                 ? null
-                : schema.sequencesOf(found.name()).stream().map(each -> each.definition().name())
-                        .filter(name -> nextValueOf(name).equals(found.defaults().get(column)))
-                        .map(name -> TableDefinition.TEMP_SCHEMA + "." + Identifiers.quote(name)).findFirst().orElse(null);
+                : (found.isTemporary() ? TableDefinition.TEMP_SCHEMA : "nokv") + "." + Identifiers.quote(sequence.name());
     }
 
-    private static TempSequence sequence(CatalogSnapshot catalog, String written) {
-        TempSchema schema = catalog.execution().terms().workspace().temporary();
-        String name = unqualified(written);
-        TempSequence sequence = schema.sequences().get(name);
+    private static Sequence sequence(CatalogSnapshot catalog, String written) {
+        Execution execution = catalog.execution();
+        return execution.memos().<Map<String, Sequence>>stateOf(Sequence.class, HashMap::new).computeIfAbsent(written,
+                _ -> resolve(execution, written));
+    }
+
+    private static Sequence resolve(Execution execution, String written) {
+        TempSchema schema = execution.terms().workspace().temporary();
+        Name name = name(written);
+        Sequence sequence = name.mayBeTemporary() ? schema.sequences().get(name.name()) : null;
+        boolean isOther = name.mayBeTemporary() && schema.definitions().has(name.name());
+        if (sequence == null && !isOther && name.mayBeStored()) {
+            sequence = StoredSequence.find(execution, name.name());
+            isOther = sequence == null
+                    && StoredTables.find(execution.views().current(), execution.mount(), name.name()) != null;
+        }
         if (sequence == null) {
-            throw schema.definitions().has(name)
-                    ? SqlState.WRONG_OBJECT_TYPE.failure("\"" + name + "\" is not a sequence")
+            throw isOther
+                    ? SqlState.WRONG_OBJECT_TYPE.failure("\"" + name.name() + "\" is not a sequence")
                     : SqlState.UNDEFINED_TABLE.failure("relation \"" + written + "\" does not exist");
         }
         return sequence;
     }
 
-    private static String unqualified(String written) {
-        String name = written.strip().toLowerCase(Locale.ROOT);
-        name = name.startsWith(TableDefinition.TEMP_SCHEMA + ".") ? name.substring(TableDefinition.TEMP_SCHEMA.length() + 1) : name;
-        return name.length() > 1 && name.startsWith("\"") && name.endsWith("\"")
-                ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
-                : name;
+    private static Name name(String written) {
+        List<String> parts = Identifiers.split(written.toLowerCase(Locale.ROOT));
+        return new Name(parts.size() == 1 ? null : String.join(".", parts.subList(0, parts.size() - 1)),
+                parts.getLast());
     }
 }

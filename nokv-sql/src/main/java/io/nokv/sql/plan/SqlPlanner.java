@@ -54,7 +54,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -184,6 +183,7 @@ public final class SqlPlanner {
 
         private final StatementRelations relations;
         private final WithQueries withQueries = new WithQueries();
+        private final List<TableDefinition.Relation> returned = new ArrayList<>();
         private SqlGrammar grammar;
         /** The types that the parts planned so far have given to the parameters. */
         private List<Column.Type> parameters = List.of();
@@ -200,7 +200,7 @@ public final class SqlPlanner {
                 PlanningMemory memory) {
             this.memory = memory;
             this.relations = relations;
-            this.grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values(), List.of());
+            this.grammar = SqlPlanner.this.grammar;
             this.declared = declared;
             this.sql = sql;
             this.deadline = new Deadline(cancelled);
@@ -257,8 +257,7 @@ public final class SqlPlanner {
                     item.markAsReturningNothing();
                 } else {
                     item.readFrom(part.runnable.result().table(), part.columns.stream().map(Column::label).toList());
-                    grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values(),
-                            parts.stream().map(each -> each.runnable.result()).filter(Objects::nonNull).toList());
+                    returned.add(part.runnable.result());
                 }
             }
             return parts;
@@ -381,6 +380,7 @@ public final class SqlPlanner {
 
         private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given) {
             deadline.check();
+            grammar = SqlPlanner.this.grammar.with(relations.tables(), returned);
             ParameterValidator validator = grammar.validator(given, deadline::check);
             validator.parameters().fix(parameters);
             relations.findVersionParameters(rewritten.query());

@@ -1,7 +1,9 @@
 package io.nokv.sql.relation;
 
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -9,6 +11,7 @@ import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationResolver;
@@ -20,11 +23,13 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -41,7 +46,7 @@ import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
 import org.jspecify.annotations.Nullable;
 
-/** The relations that one statement can name beside the built-in ones. It records the stored views that the statement uses. Used by one thread. */
+/** The relations that one statement can name beside the built-in ones. It records the stored views and permanent tables that the statement uses. Used by one thread. */
 public final class StatementRelations implements RelationResolver {
     private static final int MAX_NESTED_VIEWS = 32;
     private static final int MAX_EXPANDED_VIEWS = 1_000;
@@ -49,8 +54,15 @@ public final class StatementRelations implements RelationResolver {
     private static final Set<String> SCALARS_WITH_EFFECTS = Set.of("set_config", "setseed", "nextval", "setval",
             "pg_cancel_backend", "pg_terminate_backend", "compare_source", "drop_source", "wait_for_source");
 
+    /** The functions that read the namespace or the catalogs. */
+    private static final Pattern PRIVILEGED_READS = Pattern.compile("path_of|inode_of|version_of|snapshot_expiry|currval"
+            + "|pg_(?!size_pretty$|size_bytes$|typeof$).*|has_.*_privilege|to_reg.*|.*_description"
+            + "|nokv_(content|inode|mount|path|version).*");
+
     private final TempDefinitions temporary;
-    private final Function<String, @Nullable ViewDefinition> stored;
+    private final StoredRelations stored;
+    private final Map<TableUses.Reference, TableUses.Use> tables = new LinkedHashMap<>();
+    private final Map<TableDefinition.Stored, TableDefinition> decoded = new LinkedHashMap<>();
     private final Map<String, ViewDefinition> used = new HashMap<>();
     private final Set<String> absent = new HashSet<>();
     private int expanded;
@@ -73,15 +85,14 @@ public final class StatementRelations implements RelationResolver {
         }
     }
 
-    /** @param stored returns the stored view with a lower-case name, or null */
-    public StatementRelations(TempDefinitions temporary, Function<String, @Nullable ViewDefinition> stored) {
+    public StatementRelations(TempDefinitions temporary, StoredRelations stored) {
         this.temporary = temporary;
         this.stored = stored;
     }
 
     /** Returns the relations of a statement that uses only built-in tables. */
     public static StatementRelations none() {
-        return new StatementRelations(TempDefinitions.NONE, _ -> null);
+        return new StatementRelations(TempDefinitions.NONE, StoredRelations.NONE);
     }
 
     /** Fails with 0A000 if the query of a view would act with the rights of its readers. */
@@ -109,12 +120,46 @@ public final class StatementRelations implements RelationResolver {
                 || (own != null && own.function().hasEffect());
     }
 
-    public boolean areBuiltIn() {
-        return !usesTemporary && usedViews().isEmpty();
+    /**
+     * Checks an expression of a table's definition. It runs with the privileges of the user who writes a row, so it must neither act for that user nor
+     * read other data.
+     *
+     * @param place completes "in", such as "a CHECK constraint"
+     */
+    public static void requireSelfContained(String expression, String place) {
+        StatementParser.expression(expression).accept(new SqlBasicVisitor<@Nullable Void>() {
+            @Override
+            public @Nullable Void visit(SqlCall call) {
+                if (call.isA(SqlKind.QUERY)) {
+                    throw SqlState.NOT_SUPPORTED.failure("cannot use a subquery in " + place);
+                }
+                String name = lower(Trees.name(call));
+                if (hasSideEffects(name) || PRIVILEGED_READS.matcher(name).matches()) {
+                    throw SqlState.NOT_SUPPORTED.failure("cannot call " + name + " in " + place
+                            + ", because it would run with the privileges of the user who writes the row");
+                }
+                return super.visit(call);
+            }
+
+            @Override
+            public @Nullable Void visit(SqlDynamicParam parameter) {
+                throw SqlState.UNDEFINED_PARAMETER.failure("cannot use a parameter in " + place);
+            }
+        });
     }
 
-    public TempDefinitions temporary() {
-        return temporary;
+    public boolean areBuiltIn() {
+        return !usesTemporary && decoded.isEmpty() && usedViews().isEmpty();
+    }
+
+    /** Returns the temporary tables, and the permanent ones that have been resolved so far. */
+    public List<TableDefinition> tables() {
+        return Stream.concat(temporary.tables().values().stream(), decoded.values().stream()).toList();
+    }
+
+    /** Returns the permanent tables on which the plan depends. The privileges are those for its reads. */
+    public Map<TableUses.Reference, TableUses.Use> usedTables() {
+        return tables;
     }
 
     /** Returns the stored views on which the plan depends. */
@@ -155,13 +200,17 @@ public final class StatementRelations implements RelationResolver {
 
     @Override
     public @Nullable TableDefinition target(SqlIdentifier written) {
-        RelationStatement.Name name = name(written);
+        RelationStatement.Name name = RelationStatement.Name.of(written);
         TableDefinition table = name.mayBeTemporary() ? temporary.tables().get(name.name()) : null;
-        if (table == null && ((name.mayBeTemporary() && temporary.has(name.name())) || storedView(name) != null)) {
+        usesTemporary |= table != null;
+        boolean isTemporary = name.mayBeTemporary() && temporary.has(name.name());
+        if (!isTemporary) {
+            table = storedTable(name, null, 0);
+        }
+        if (table == null && (isTemporary || storedView(name) != null)) {
             throw SqlState.NOT_SUPPORTED
                     .failure("view " + name.name() + " is not updatable; change the underlying tables instead");
         }
-        usesTemporary |= table != null;
         return table;
     }
 
@@ -174,17 +223,25 @@ public final class StatementRelations implements RelationResolver {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    private static RelationStatement.Name name(SqlIdentifier name) {
-        return new RelationStatement.Name(
-                name.isSimple() ? null : lower(String.join(".", name.names.subList(0, name.names.size() - 1))),
-                lower(name.names.getLast()));
+    private @Nullable TableDefinition storedTable(RelationStatement.Name name,
+            HistoricalTable.@Nullable VersionQuery version, int privileges) {
+        if (!name.mayBeStored() || Catalog.has(Catalog.SCHEMA, name.name())) {
+            return null;
+        }
+        TableUses.Reference reference = new TableUses.Reference(name.name(), version);
+        TableUses.Use known = tables.get(reference);
+        TableDefinition.Stored table = known == null ? stored.table(reference) : known.table();
+        tables.put(reference, new TableUses.Use(table, privileges | (known == null ? 0 : known.privileges())));
+        return table == null
+                ? null
+                : decoded.computeIfAbsent(table, _ -> DefinitionCodec.decode(table.mount(), table.table()));
     }
 
     private @Nullable ViewDefinition storedView(RelationStatement.Name name) {
         if (!name.mayBeStored() || Catalog.isReserved(Catalog.SCHEMA, name.name())) {
             return null;
         }
-        ViewDefinition view = used.computeIfAbsent(name.name(), stored);
+        ViewDefinition view = used.computeIfAbsent(name.name(), stored::view);
         if (view == null) {
             absent.add(name.name());
         }
@@ -210,6 +267,10 @@ public final class StatementRelations implements RelationResolver {
                 select.setFrom(from == null ? null : item(from, scope));
             }
             case SqlCall call -> call.getOperandList().forEach(operand -> visit(operand, scope));
+            case SqlIdentifier column when column.names.size() == 3 && Catalog.isStoredSchema(column.names.getFirst())
+                    && !Catalog.has(Catalog.SCHEMA, column.names.get(1)) ->
+                // The planner has permanent tables in schemas of its own.
+                column.assignNamesFrom(column.getComponent(1, 3));
             case null, default -> {
                 // An identifier outside FROM is not a table.
             }
@@ -229,7 +290,7 @@ public final class StatementRelations implements RelationResolver {
     private SqlNode source(SqlNode from, Scope scope) {
         switch (from) {
             case SqlIdentifier name -> {
-                return table(name, scope);
+                return table(name, null, scope);
             }
             case SqlJoin join -> {
                 join.setLeft(item(join.getLeft(), scope));
@@ -238,16 +299,19 @@ public final class StatementRelations implements RelationResolver {
             }
             case SqlSnapshot snapshot -> {
                 visit(snapshot.getPeriod(), scope);
-                SqlNode table = source(snapshot.getTableRef(), scope);
-                if (!(table instanceof SqlIdentifier name) || TableDefinition.TEMP_SCHEMA.equals(name(name).schema())) {
-                    throw SqlState.NOT_SUPPORTED.failure(
-                            "AS OF applies only to built-in tables such as files, not to " + snapshot.getTableRef());
+                SqlNode table = snapshot instanceof HistoricalTable historical
+                        ? table((SqlIdentifier) snapshot.getTableRef(), historical.version(), scope)
+                        : snapshot.getTableRef();
+                if (!(table instanceof SqlIdentifier name)
+                        || TableDefinition.TEMP_SCHEMA.equals(RelationStatement.Name.of(name).schema())) {
+                    throw SqlState.NOT_SUPPORTED.failure("AS OF applies only to permanent tables and to built-in"
+                            + " tables such as files, not to " + snapshot.getTableRef());
                 }
                 snapshot.setOperand(0, table);
             }
             case SqlCall sample when TableSamples.isSample(sample) -> {
                 sample.getOperandList().stream().skip(1).forEach(argument -> visit(argument, scope));
-                return TableSamples.expand(sample, source(sample.operand(0), scope), samples++, temporary);
+                return TableSamples.expand(sample, source(sample.operand(0), scope), samples++, tables());
             }
             case SqlCall call when call.getKind() == SqlKind.AS -> call.setOperand(0, source(call.operand(0), scope));
             case SqlCall call when call.isA(Set.of(SqlKind.PIVOT, SqlKind.UNPIVOT)) ->
@@ -257,8 +321,8 @@ public final class StatementRelations implements RelationResolver {
         return from;
     }
 
-    private SqlNode table(SqlIdentifier written, Scope scope) {
-        RelationStatement.Name name = name(written);
+    private SqlNode table(SqlIdentifier written, HistoricalTable.@Nullable VersionQuery version, Scope scope) {
+        RelationStatement.Name name = RelationStatement.Name.of(written);
         SqlWithItem item = written.isSimple() ? scope.common.get(name.name()) : null;
         if (item != null) {
             if (ChangeInWith.returnsNothing(item)) {
@@ -273,6 +337,11 @@ public final class StatementRelations implements RelationResolver {
             return view != null
                     ? expand(view, new Scope(Map.of(), false, scope.depth + 1), written.getParserPosition())
                     : new SqlIdentifier(List.of(TableDefinition.TEMP_SCHEMA, name.name()), written.getParserPosition());
+        }
+        TableDefinition table = storedTable(name, version, StoredTable.SELECT);
+        if (table != null) {
+            return new SqlIdentifier(List.of(TableDefinition.Form.ROWS.schema(table), name.name()),
+                    written.getParserPosition());
         }
         ViewDefinition view = storedView(name);
         if (view != null) {
@@ -296,8 +365,11 @@ public final class StatementRelations implements RelationResolver {
         }
         SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(view.query())).tree();
         visit(query, inside);
-        return TableSamples.select(List.of(SqlIdentifier.star(position)),
-                as(query, view.name(), view.columns().stream().map(Column::label).toList()), null);
+        // A * in the query does not pass on the columns that were added to a table later.
+        List<String> columns = view.columns().stream().map(Column::label).toList();
+        return TableSamples.select(
+                columns.stream().<SqlNode>map(column -> new SqlIdentifier(List.of(view.name(), column), position)).toList(),
+                as(query, view.name(), columns), null);
     }
 
     private static SqlNode as(SqlNode query, String alias, List<String> columns) {

@@ -3,7 +3,6 @@ package io.nokv.sql.relation;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
-import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
@@ -35,23 +34,28 @@ final class TableSamples {
      * @param source the resolved table, with or without AS OF
      * @param number unique within the statement
      */
-    static SqlNode expand(SqlCall sample, SqlNode source, int number, TempDefinitions temporary) {
+    static SqlNode expand(SqlCall sample, SqlNode source, int number, List<TableDefinition> defined) {
         SqlParserPos position = sample.getParserPosition();
         SqlNode table = source instanceof SqlSnapshot snapshot ? snapshot.getTableRef() : source;
         List<String> names = table instanceof SqlIdentifier name ? name.names : List.of("");
         List<SqlNode> items = List.of(SqlIdentifier.star(position));
         SqlNode from = source;
         List<String> key;
-        TableDefinition own = temporary.tables().get(names.getLast());
-        if (names.getFirst().equals(TableDefinition.TEMP_SCHEMA) && own != null) {
-            items = own.columnNames().stream().<SqlNode>map(column -> new SqlIdentifier(column, position)).toList();
-            from = new SqlIdentifier(List.of(TableDefinition.Form.NUMBERED.schema(), own.name()), position);
+        TableDefinition own = defined.stream()
+                .filter(each -> names.equals(List.of(TableDefinition.Form.ROWS.schema(each), each.name()))).findFirst()
+                .orElse(null);
+        if (own != null) {
+            items = own.fields().stream().<SqlNode>map(field -> new SqlIdentifier(field.label(), position)).toList();
+            from = new SqlIdentifier(List.of(TableDefinition.Form.NUMBERED.schema(own), own.name()), position);
+            if (source instanceof SqlSnapshot snapshot) {
+                from = new SqlSnapshot(position, from, snapshot.getPeriod());
+            }
             key = List.of(TableDefinition.ROW_NUMBER);
         } else {
             NamespaceTable found = Stream.of(NamespaceTable.values())
                     .filter(each -> each.tableName().equalsIgnoreCase(names.getLast())).findFirst()
                     .orElseThrow(() -> SqlState.NOT_SUPPORTED.failure(
-                            "TABLESAMPLE applies only to built-in tables such as files, and to temporary tables"));
+                            "TABLESAMPLE applies only to built-in tables such as files, and to your own tables"));
             // Without the mount, copies of a dataset in two mounts have the same sample of files.
             key = found.columns().subList(Math.min(1, found.keyColumns() - 1), found.keyColumns()).stream()
                     .map(TableColumn::name).toList();

@@ -1,11 +1,12 @@
 package io.nokv.sql.temp;
 
+import io.nokv.sql.catalog.Sequence;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /** A temporary sequence. Its existence is transactional, but as in PostgreSQL its value is not. Thread-safe. */
-public final class TempSequence {
+public final class TempSequence implements Sequence {
     /**
      * A state of the sequence.
      *
@@ -23,9 +24,12 @@ public final class TempSequence {
         this.state = new State(definition.first(), false, null, 0);
     }
 
-    /** Returns a sequence that continues this one for a renamed table. */
-    public synchronized TempSequence ownedBy(String table) {
-        TempSequence moved = new TempSequence(definition.ownedBy(table, definition.name()));
+    /** Returns a sequence that continues this one under another definition, such as that of a renamed table. */
+    public synchronized TempSequence as(SequenceDefinition other) {
+        if (other.equals(definition)) {
+            return this;
+        }
+        TempSequence moved = new TempSequence(other);
         moved.state = state;
         return moved;
     }
@@ -34,7 +38,7 @@ public final class TempSequence {
         return definition;
     }
 
-    /** Advances the sequence and returns its value. Fails with 2200H at the end of a sequence that does not cycle. */
+    @Override
     public synchronized long next() {
         long value = state.isCalled ? after(state.value) : state.value;
         state = new State(value, true, value, state.epoch);
@@ -53,7 +57,7 @@ public final class TempSequence {
         return ascends ? definition.min() : definition.max();
     }
 
-    /** Returns the value that {@link #next} returned last. Fails with 55000 if it has not been called. */
+    @Override
     public synchronized long current() {
         if (state.current == null) {
             throw SqlState.WRONG_OBJECT_STATE.failure("currval of sequence \"" + definition.name()
@@ -62,7 +66,7 @@ public final class TempSequence {
         return state.current;
     }
 
-    /** Sets the value. If {@code isCalled}, the next call of {@link #next} advances before it returns. */
+    @Override
     public synchronized void set(long value, boolean isCalled) {
         if (value < definition.min() || value > definition.max()) {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure("setval: value " + value + " is out of bounds for sequence \""

@@ -7,6 +7,7 @@ import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.OperatorTable;
 import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.TypeNames;
@@ -227,18 +228,21 @@ final class FromParser {
     }
 
     private SqlNode versioned(SqlIdentifier table) {
-        if (in.acceptUnlisted("FOR", "VERSION", "AS", "OF")) {
-            SqlParserPos start = in.position();
-            SqlNode version = Calls.function(VersionFunctions.VERSION, start, expressions.expression());
-            return new SqlSnapshot(in.span(table.getParserPosition()), table,
-                    Calls.function(VersionFunctions.AS_PERIOD, start, version));
-        }
-        if (!in.acceptUnlisted("FOR", "SYSTEM_TIME")) {
+        boolean isTime = in.acceptUnlisted("FOR", "SYSTEM_TIME");
+        if (isTime) {
+            in.expect("AS", "OF");
+        } else if (!in.acceptUnlisted("FOR", "VERSION", "AS", "OF")) {
             return table;
         }
-        in.expect("AS", "OF");
-        SqlNode time = expressions.expression();
-        return new SqlSnapshot(in.span(table.getParserPosition()), table, time);
+        Token first = in.peek();
+        int firstParameter = in.parameters().length();
+        SqlNode period = expressions.expression();
+        if (!isTime) {
+            period = Calls.function(VersionFunctions.AS_PERIOD, first.position(),
+                    Calls.function(VersionFunctions.VERSION, first.position(), period));
+        }
+        return new HistoricalTable(in.span(table.getParserPosition()), table, period,
+                ExpressionText.versionQuery(in.textFrom(first), isTime, firstParameter));
     }
 
     /** Reads a query or a join in parentheses. */

@@ -96,8 +96,9 @@ final class IndexStatementParser {
             throw unsupported();
         }
         RelationStatement.CreateIndex written = new RelationStatement.CreateIndex(table, ifNotExists,
-                new RelationStatement.IndexSpec(name == null || ofEntries ? name : RelationStatementParser.lower(name),
-                        keys.stream().map(IndexDefinition.Key::column).toList(), unique, false));
+                new RelationStatement.IndexSpec(name, keys.stream().map(IndexDefinition.Key::column).toList(),
+                        keys.stream().filter(IndexDefinition.Key::descending).map(IndexDefinition.Key::column).toList(),
+                        unique, false, false));
         return ofEntries
                 ? new IndexStatement.CreateOnColumns(written,
                         keys.stream().map(IndexDefinition.Key::descending).toList(), equalities.get("mount"))

@@ -23,7 +23,14 @@ final class Keywords {
     /** Unreserved words that start a clause. They are aliases only if nothing that the clause needs follows them. */
     static final Set<String> SOFT_CLAUSES = words("FOR RETURNING MINUS QUALIFY BY SET MATCH_RECOGNIZE");
 
+    private static final Set<String> VALUE_WORDS = words("TRUE FALSE UNKNOWN NOT ALL ARRAY ROW EXISTS INTERVAL PI");
+
     private Keywords() {}
+
+    /** Returns whether an expression may read a word in upper case as something other than a column. */
+    static boolean mayBeKeyword(String word) {
+        return RESERVED.contains(word) || CONNECTIVES.contains(word) || VALUE_WORDS.contains(word);
+    }
 
     /** Returns the words of a text that separates them by white space. */
     static Set<String> words(String text) {

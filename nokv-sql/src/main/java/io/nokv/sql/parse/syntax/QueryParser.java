@@ -5,6 +5,7 @@ import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.MaterializedName;
 import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.RelationStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -35,7 +36,7 @@ final class QueryParser {
     private @Nullable Into into;
 
     /** The INTO clause of a SELECT, with its place in the text. */
-    record Into(String table, int start, int end) {}
+    record Into(RelationStatement.NewTable table, int start, int end) {}
 
     QueryParser(TokenStream in) {
         this.in = in;
@@ -64,7 +65,7 @@ final class QueryParser {
         if (!acceptsInto || into != null || in.depth() > 0 || in.isInChange()) {
             throw in.invalid("SELECT ... INTO is not allowed here", first.position());
         }
-        String table = new RelationStatementParser(in).into();
+        RelationStatement.NewTable table = new RelationStatementParser(in).into();
         into = new Into(table, first.start(), first.start() + in.textFrom(first).length());
     }
 

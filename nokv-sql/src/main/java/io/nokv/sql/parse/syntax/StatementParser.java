@@ -31,7 +31,7 @@ public final class StatementParser {
     public static final int MAX_BYTES = 1 << 20;
 
     private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE", "TRUNCATE",
-            "ANALYZE", "ANALYSE");
+            "ANALYZE", "ANALYSE", "COMMENT");
 
     private static final Pattern INTO = Pattern.compile("INTO", Pattern.CASE_INSENSITIVE | Pattern.LITERAL);
 
@@ -169,7 +169,7 @@ public final class StatementParser {
         for (int at = into.start() + shift; at < into.end() + shift; at++) {
             query.setCharAt(at, query.charAt(at) == '\n' ? '\n' : ' ');
         }
-        return new RelationStatement.CreateTableAs(into.table(), false, List.of(), TableDefinition.OnCommit.PRESERVE_ROWS,
+        return new RelationStatement.CreateTableAs(into.table(), List.of(), TableDefinition.OnCommit.PRESERVE_ROWS,
                 query.toString(), true);
     }
 

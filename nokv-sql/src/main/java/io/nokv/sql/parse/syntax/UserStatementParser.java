@@ -2,12 +2,15 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.UserStatement;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -15,6 +18,9 @@ import org.apache.calcite.sql.parser.SqlParserPos;
 /** The parser for statements about users, roles and privileges. Its errors never show the text, which may contain a password. */
 final class UserStatementParser {
     private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
+    private static final Map<String, Integer> TABLE_PRIVILEGES = Map.of("SELECT", StoredTable.SELECT, "INSERT",
+            StoredTable.INSERT, "UPDATE", StoredTable.UPDATE, "DELETE", StoredTable.DELETE, "TRUNCATE",
+            StoredTable.TRUNCATE, "ALL", StoredTable.ALL);
     /** Options that describe every user. */
     private static final Set<String> DEFAULT_OPTIONS = Keywords
             .words("ENCRYPTED INHERIT NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS");
@@ -137,6 +143,12 @@ final class UserStatementParser {
         if (!in.accept("ON")) {
             return new UserStatement.Membership(names, grantees(grants), grants);
         }
+        if (names.equals(List.of("create"))) {
+            return create(grants);
+        }
+        if (!in.is("DIRECTORY") && !in.is("SUBTREE") && !in.is("MOUNT")) {
+            return onRelations(grants, names);
+        }
         Set<String> named = privilegeSet(names);
         boolean changes = named.containsAll(CHANGES);
         if ((!changes && named.stream().anyMatch(CHANGES::contains)) || (grants && !named.contains("SELECT"))) {
@@ -147,8 +159,8 @@ final class UserStatementParser {
                             : "revoke INSERT, UPDATE and DELETE together");
         }
         boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
-        if (!directories && !in.accept("MOUNT")) {
-            return onViews(grants, named);
+        if (!directories) {
+            in.expect("MOUNT");
         }
         UserStatement.Places places = new UserStatement.Places(directories,
                 in.list(() -> directories ? in.string() : in.name()));
@@ -158,14 +170,44 @@ final class UserStatementParser {
                 : new UserStatement.Revoke(named.contains("SELECT") ? null : Privilege.READ, places, users);
     }
 
-    private RelationStatement onViews(boolean grants, Set<String> privileges) {
-        in.accept("TABLE");
-        if (!privileges.contains("SELECT") || !(in.is(1, ".") || in.is(1, ",") || in.is(1, grants ? "TO" : "FROM"))) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("privileges can be granted only ON MOUNT name or ON DIRECTORY '/path'; "
-                            + "SELECT can also be granted on a view");
+    private RelationStatement create(boolean grants) {
+        if (in.accept("SCHEMA")) {
+            storedSchema();
+            return new RelationStatement.GrantCreate(grants, List.of(), grantees(grants));
         }
-        return new RelationStatement.GrantViews(grants, in.list(() -> RelationStatementParser.name(in)),
+        in.expect("MOUNT");
+        return new RelationStatement.GrantCreate(grants, in.list(in::name), grantees(grants));
+    }
+
+    private void storedSchema() {
+        SqlParserPos position = in.position();
+        String schema = in.name();
+        if (!Catalog.isStoredSchema(schema)) {
+            throw SqlState.INVALID_SCHEMA.failure("schema \"" + schema + "\" has no permanent tables", position)
+                    .withHint("use the schema nokv");
+        }
+    }
+
+    private RelationStatement onRelations(boolean grants, List<String> names) {
+        int privileges = 0;
+        for (String name : names) {
+            Integer bits = TABLE_PRIVILEGES.get(name.toUpperCase(Locale.ROOT));
+            if (bits == null) {
+                throw SqlState.NOT_SUPPORTED.failure("unsupported privilege")
+                        .withHint("use SELECT, INSERT, UPDATE, DELETE, TRUNCATE or ALL");
+            }
+            privileges |= bits;
+        }
+        if (in.acceptUnlisted("ALL", "TABLES", "IN", "SCHEMA")) {
+            storedSchema();
+            return new RelationStatement.Grant(grants, privileges, List.of(), grantees(grants));
+        }
+        in.accept("TABLE");
+        if (!(in.is(1, ".") || in.is(1, ",") || in.is(1, grants ? "TO" : "FROM"))) {
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "privileges can be granted only ON MOUNT name, ON DIRECTORY '/path', or on a table or a view");
+        }
+        return new RelationStatement.Grant(grants, privileges, in.list(() -> RelationStatementParser.name(in)),
                 grantees(grants));
     }
 
@@ -181,7 +223,7 @@ final class UserStatementParser {
             } else {
                 throw SqlState.NOT_SUPPORTED
                         .failure("unsupported privilege")
-                        .withHint("use SELECT, ALL, or INSERT, UPDATE and DELETE together");
+                        .withHint("use SELECT, ALL, or INSERT, UPDATE and DELETE together; grant CREATE in a statement of its own");
             }
         }
         return named;

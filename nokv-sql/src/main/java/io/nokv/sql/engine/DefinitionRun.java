@@ -1,0 +1,189 @@
+package io.nokv.sql.engine;
+
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.change.IndexBuilder;
+import io.nokv.sql.error.SqlErrors;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.lock.StatementLocks;
+import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.plan.PlannedStatement;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** One execution of a statement that defines tables, with its transaction, its locks, and the queries that it runs. Used by one thread. */
+final class DefinitionRun {
+    /** An autocommitted statement that conflicts with others is run at most this many times. */
+    private static final int MAX_ATTEMPTS = 10;
+    private static final long BACKOFF_NANOS = 2_000_000L;
+
+    private final SessionContext context;
+    private final SessionTransaction transaction;
+    private final SessionPlans plans;
+    private final Ports ports;
+    private final long statementId;
+    private final long timeoutMillis;
+    private final long startNanos;
+    private @Nullable StatementLocks locks;
+
+    DefinitionRun(SessionContext context, SessionPlans plans, long statementId, long timeoutMillis) {
+        this.context = context;
+        this.transaction = context.transaction;
+        this.plans = plans;
+        this.ports = context.engine.ports();
+        this.statementId = statementId;
+        this.timeoutMillis = timeoutMillis;
+        this.startNanos = ports.clock().monotonicNanos();
+    }
+
+    /** Returns the rest of the time limit, or 0 if there is none. Fails with 57014 if it is used up. */
+    private long millisLeft() {
+        long left = timeoutMillis - (ports.clock().monotonicNanos() - startNanos) / 1_000_000L;
+        if (timeoutMillis > 0 && left <= 0) {
+            throw SqlState.CANCELLED.failure("the statement took longer than its limit of " + timeoutMillis + " ms");
+        }
+        return timeoutMillis > 0 ? left : 0;
+    }
+
+    /** Returns the arguments for a plan that is part of the statement. */
+    Run of(PlannedStatement plan, Object[] parameters) {
+        return new Run(plan, parameters, statementId, 0, millisLeft());
+    }
+
+    /**
+     * Runs steps so that all or none of them take effect. Outside a transaction block it opens one for them, and commits it.
+     *
+     * @param steps returns the update count, and may run more than once
+     */
+    SqlResult atomically(LongSupplier steps) {
+        if (transaction.inBlock()) {
+            return new UpdateResult(withRestarts(steps));
+        }
+        for (int attempt = 1;; attempt++) {
+            transaction.beginBlock();
+            try {
+                long count = withRestarts(steps);
+                if (transaction.isDirty()) {
+                    withExecution(execution -> txn().prepare(execution.cancellation()::tickOfWait));
+                }
+                transaction.end(true);
+                return new UpdateResult(count);
+            } catch (RuntimeException e) {
+                SqlFailure failure = SqlErrors.of(e);
+                if (!failure.reason().equals(SqlState.CONFLICT.name()) || attempt == MAX_ATTEMPTS) {
+                    throw failure;
+                }
+            } finally {
+                transaction.end(false);
+            }
+            context.active.pause(statementId, ports,
+                    1 + Math.floorMod(ports.entropy().nextLong(), BACKOFF_NANOS << Math.min(attempt, 5)));
+        }
+    }
+
+    /** The steps start again at the latest version if a table has changed before it was locked. They keep the lock, so it cannot change again. */
+    private long withRestarts(LongSupplier steps) {
+        boolean isFirst = transaction.ifBegun() == null;
+        NamespaceTxn txn = transaction.join(false);
+        context.active.detachResults();
+        int mark = transaction.savepoint();
+        try {
+            while (true) {
+                StatementLocks attempt = new StatementLocks(txn, ports.clock(), context.lockTimeoutMillis(), false, 0);
+                locks = attempt;
+                try {
+                    return steps.getAsLong();
+                } catch (SqlFailure e) {
+                    if (attempt.restart() == StatementLocks.Restart.NONE || (context.keepsSnapshot() && !isFirst)) {
+                        throw e;
+                    }
+                }
+                txn.restartAt(mark);
+                transaction.restarted();
+            }
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            transaction.rollbackTo(mark);
+            throw e instanceof NamespaceException taken && taken.reason() == Reason.ALREADY_EXISTS
+                    ? SqlState.DUPLICATE_TABLE.failure(taken.getMessage(), taken)
+                    : SqlErrors.of(e);
+        } finally {
+            transaction.release(mark);
+        }
+    }
+
+    NamespaceTxn txn() {
+        return transaction.begin();
+    }
+
+    /** Returns the tables of a mount for a change. The transaction then has something to commit. */
+    TableWriter writer(String mount) {
+        transaction.changed(1);
+        return txn().tables(mount);
+    }
+
+    /** Waits for the transactions that have written to a table, and keeps later ones waiting until this one ends. */
+    void lock(StoredTable table) {
+        StatementLocks attempt = Objects.requireNonNull(locks);
+        txn().lockAs(context.lockId);
+        withExecution(execution -> attempt.lockTable(execution, txn().tables(context.options().mount()), table,
+                RowLockRequest.Mode.EXCLUSIVE));
+    }
+
+    void buildIndex(TableDefinition table, TableDefinition.Index index) {
+        withExecution(execution -> IndexBuilder.build(execution, txn(), table, index));
+    }
+
+    private void withExecution(Consumer<Execution> work) {
+        Execution execution = context.start(statementId, millisLeft(), txn());
+        try {
+            work.accept(execution);
+        } finally {
+            context.active.ended(statementId, execution);
+        }
+    }
+
+    /** Runs a query in the transaction, and returns its first row or null. */
+    Object @Nullable [] firstRow(Prepared query) {
+        return context.firstRow(query, new Object[0], txn(), statementId, millisLeft());
+    }
+
+    /**
+     * Fails with 23514 if a row violates one of some checks.
+     *
+     * @param rows the text of a FROM item with the columns of the table
+     */
+    void verifyChecks(TableDefinition table, List<TableDefinition.Check> checks, String rows) {
+        for (TableDefinition.Check check : checks) {
+            if (hasRow(rows, "NOT (" + check.expression() + "\n)")) {
+                throw SqlState.CHECK_VIOLATION.failure("check constraint \"" + check.name() + "\" of relation \""
+                        + table.label() + "\" is violated by some row");
+            }
+        }
+    }
+
+    /** Fails with 23502 if one of some columns has a NULL. */
+    void verifyNotNull(TableDefinition table, List<String> columns, String rows) {
+        for (String column : columns) {
+            if (hasRow(rows, CopyStatement.quoted(column) + " IS NULL")) {
+                throw SqlState.NOT_NULL_VIOLATION.failure(
+                        "column \"" + column + "\" of relation \"" + table.label() + "\" contains null values");
+            }
+        }
+    }
+
+    private boolean hasRow(String rows, String condition) {
+        return firstRow(plans.prepare("SELECT 1 FROM " + rows + " WHERE " + condition + " LIMIT 1", List.of())) != null;
+    }
+}

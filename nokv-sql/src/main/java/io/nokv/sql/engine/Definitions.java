@@ -1,0 +1,175 @@
+package io.nokv.sql.engine;
+
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.RelationStatement.Name;
+import io.nokv.sql.temp.TempRows;
+import io.nokv.sql.temp.TempSchema;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One execution of a statement about tables, views or sequences. It passes the statement to the commands for its kind of relation. */
+final class Definitions {
+    private static final SqlResult DONE = new UpdateResult(0);
+
+    private final SessionContext context;
+    private final SessionPlans plans;
+    private final SessionChanges changes;
+    private final TempCommands temporary;
+    private final DefinitionRun run;
+
+    Definitions(SessionContext context, SessionPlans plans, SessionChanges changes, long statementId,
+            long timeoutMillis) {
+        this.context = context;
+        this.plans = plans;
+        this.changes = changes;
+        this.temporary = new TempCommands(context.temporary, plans);
+        this.run = new DefinitionRun(context, plans, statementId, timeoutMillis);
+    }
+
+    /** Returns whether a statement may concern only the session. If it turns out not to, its execution checks that the session can write. */
+    static boolean mayBeSessionLocal(RelationStatement statement, TempCommands temporary) {
+        return switch (statement) {
+            case RelationStatement.CreateTable create -> create.table().temporary();
+            case RelationStatement.CreateTableAs create -> create.table().temporary();
+            case RelationStatement.CreateView view -> view.temporary();
+            case RelationStatement.DropViews drop -> drop.names().stream().anyMatch(temporary::isTemporary);
+            case RelationStatement.Grant _,RelationStatement.GrantCreate _ -> false;
+            default -> true;
+        };
+    }
+
+    /** Executes any statement but CREATE TABLE AS. */
+    SqlResult apply(RelationStatement statement) {
+        return switch (statement) {
+            case RelationStatement.CreateTable create when !create.table().temporary() ->
+                ofTables("create a table", tables -> tables.create(create));
+            case RelationStatement.AlterTable alter ->
+                isPermanent(alter.name()) ? ofTables("alter a table", tables -> tables.alter(alter)) : alterTemporary(alter);
+            case RelationStatement.CreateIndex index when isPermanent(index.table()) ->
+                ofTables("create an index", tables -> tables.create(index));
+            case RelationStatement.DropTables drop ->
+                ofBothKinds(drop.names(), names -> new RelationStatement.DropTables(names, drop.ifExists()),
+                        "drop a table", names -> tables -> tables.drop(names, drop.ifExists()));
+            case RelationStatement.Truncate truncate ->
+                ofBothKinds(truncate.names(), names -> new RelationStatement.Truncate(names, truncate.restartsIdentity()),
+                        "truncate a table", names -> tables -> tables.truncate(names, truncate.restartsIdentity()));
+            case RelationStatement.GrantCreate grant -> ofGrants(grants -> grants.apply(grant));
+            case RelationStatement.Grant grant when grant.names().isEmpty()
+                    || grant.names().stream().anyMatch(this::isPermanent) ->
+                ofGrants(grants -> grants.apply(grant));
+            default -> {
+                if (mayBeSessionLocal(statement, temporary)) {
+                    changes.changeTemporary(() -> temporary.apply(statement));
+                } else {
+                    context.transaction.requireImmediate("stored views");
+                    new ViewCommands(new StoredViewDefinitions(context.namespace, context.options().mount()), plans)
+                            .apply(statement);
+                }
+                yield DONE;
+            }
+        };
+    }
+
+    private boolean isPermanent(Name name) {
+        TableDefinition table = plans.table(name);
+        return table != null && !table.isTemporary();
+    }
+
+    private SqlResult ofTables(String action, Consumer<TableCommands> command) {
+        context.transaction.requireWritable(action);
+        return run.atomically(() -> {
+            command.accept(new TableCommands(context, plans, changes, run));
+            return 0;
+        });
+    }
+
+    SqlResult ofGrants(Consumer<TableGrants> command) {
+        context.transaction.requireWritable("change privileges");
+        return run.atomically(() -> {
+            command.accept(new TableGrants(context, run));
+            return 0;
+        });
+    }
+
+    /** Executes a statement that names several tables, of which some may be temporary. */
+    private SqlResult ofBothKinds(List<Name> names, Function<List<Name>, RelationStatement> forTemporary, String action,
+            Function<List<Name>, Consumer<TableCommands>> forPermanent) {
+        List<Name> permanent = names.stream().filter(this::isPermanent).toList();
+        RelationStatement others = forTemporary.apply(names.stream().filter(name -> !permanent.contains(name)).toList());
+        Runnable ofOthers = () -> changes.changeTemporary(() -> temporary.apply(others));
+        if (permanent.isEmpty()) {
+            ofOthers.run();
+            return DONE;
+        }
+        return ofTables(action, forPermanent.apply(permanent).andThen(_ -> ofOthers.run()));
+    }
+
+    SqlResult create(RelationStatement.CreateTableAs statement, Prepared query, Object[] parameters) {
+        if (!statement.table().temporary()) {
+            context.transaction.requireWritable("create a table");
+            return run.atomically(
+                    () -> new TableCommands(context, plans, changes, run).create(statement, query, parameters));
+        }
+        if (!temporary.isNew(statement.table().name(), statement.table().ifNotExists())) {
+            return DONE;
+        }
+        TempRows empty = temporary.create(statement, query.columns());
+        return changes.fill(run.of(query.plan(), parameters), context.temporary.current().with(empty), empty.table(),
+                statement.withData());
+    }
+
+    private SqlResult alterTemporary(RelationStatement.AlterTable statement) {
+        TempCommands.Altered altered = temporary.alter(statement);
+        if (altered == null) {
+            return DONE;
+        }
+        Runnable copy = () -> {
+            Prepared rows = plans.prepare(altered.query(), List.of());
+            plans.requirePrivileges(rows);
+            changes.fill(run.of(rows.plan(), new Object[0]), temporary.withEmptyTable(altered), altered.table(), true);
+        };
+        if (altered.checks().isEmpty() && altered.newSequences().isEmpty()) {
+            copy.run();
+            return DONE;
+        }
+        return run.atomically(() -> {
+            changes.changeTemporary(() -> altered.newSequences().stream().reduce(context.temporary.current(),
+                    TempSchema::with, (_, last) -> last));
+            copy.run();
+            run.verifyChecks(altered.table(), altered.checks(), TableDraft.qualified(altered.table()));
+            return 0;
+        });
+    }
+
+    /** Executes CREATE INDEX or DROP INDEX if it concerns a user's table, and returns whether it did. */
+    boolean apply(IndexStatement statement) {
+        switch (statement) {
+            case IndexStatement.Drop drop when temporary.isTemporary(drop) ->
+                changes.changeTemporary(() -> temporary.drop(drop));
+            case IndexStatement.Drop drop when isOfTables(drop) -> ofTables("drop an index", tables -> tables.drop(drop));
+            case IndexStatement.CreateOnColumns create when create.mount() == null
+                    && temporary.isTemporary(create.written().table()) ->
+                changes.changeTemporary(() -> temporary.apply(create.written()));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** In a transaction, a missing index counts as one of a permanent table, because only those can be dropped there. */
+    private boolean isOfTables(IndexStatement.Drop drop) {
+        String mount = context.options().mount();
+        return context.read(view -> drop.names().stream()
+                .anyMatch(name -> StoredTables.findByOtherName(view, mount, TableDraft.lower(name)) != null)
+                || (context.transaction.inBlock() && IndexDefinition.of(view, mount).stream()
+                        .noneMatch(index -> drop.names().contains(index.name()))));
+    }
+}

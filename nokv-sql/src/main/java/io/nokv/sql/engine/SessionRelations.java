@@ -1,0 +1,61 @@
+package io.nokv.sql.engine;
+
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.parse.HistoricalTable;
+import io.nokv.sql.relation.StoredRelations;
+import io.nokv.sql.relation.TableUses;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The stored views and permanent tables as a session sees them while it plans one statement. Used by one thread. */
+final class SessionRelations implements StoredRelations {
+    private final SessionContext context;
+    private final ToLongFunction<HistoricalTable.VersionQuery> versions;
+    private boolean mustAdvance;
+
+    /**
+     * @param versions computes the argument of AS OF, or returns 0 for the session's own version
+     * @param startsStatement whether a READ COMMITTED transaction has yet to move to the latest version for this statement
+     */
+    SessionRelations(SessionContext context, ToLongFunction<HistoricalTable.VersionQuery> versions,
+            boolean startsStatement) {
+        this.context = context;
+        this.versions = versions;
+        this.mustAdvance = startsStatement;
+    }
+
+    @Override
+    public String mount() {
+        return context.options().mount();
+    }
+
+    @Override
+    public @Nullable ViewDefinition view(String name) {
+        return new StoredViewDefinitions(context.namespace, mount()).find(name);
+    }
+
+    @Override
+    public TableDefinition.@Nullable Stored table(TableUses.Reference reference) {
+        if (mustAdvance && context.isReadCommitted()) {
+            context.transaction.advance();
+        }
+        mustAdvance = false;
+        long version = reference.version() == null ? 0 : versions.applyAsLong(reference.version());
+        if (version == 0) {
+            return context.read(view -> find(view, reference.name()));
+        }
+        try (NamespaceView view = context.namespace.view(version)) {
+            return find(view, reference.name());
+        }
+    }
+
+    private TableDefinition.@Nullable Stored find(NamespaceView view, String name) {
+        StoredTable table = StoredTables.find(view, mount(), name);
+        return table == null ? null : new TableDefinition.Stored(mount(), table);
+    }
+}

@@ -1,0 +1,248 @@
+package io.nokv.sql.engine;
+
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.parse.Alteration;
+import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.RelationStatement;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The statements that define permanent tables and their indexes. Each method runs inside {@link DefinitionRun#atomically}. */
+final class TableCommands {
+    private final SessionContext context;
+    private final SessionPlans plans;
+    private final SessionChanges changes;
+    private final DefinitionRun run;
+    private final String mount;
+
+    TableCommands(SessionContext context, SessionPlans plans, SessionChanges changes, DefinitionRun run) {
+        this.context = context;
+        this.plans = plans;
+        this.changes = changes;
+        this.run = run;
+        this.mount = context.options().mount();
+    }
+
+    /** Tables, views, indexes and sequences share their names. Those that are hidden from the user are found when the table is stored. */
+    private boolean isTaken(String name) {
+        return Catalog.has(Catalog.SCHEMA, name) || run.txn().tables(mount).find(name) != null
+                || run.txn().tables(mount).findByOtherName(name) != null || plans.hasStoredView(name)
+                || IndexDefinition.of(run.txn(), mount).stream().anyMatch(index -> index.name().equalsIgnoreCase(name));
+    }
+
+    /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
+    private boolean isNew(String name, boolean ifNotExists) {
+        boolean taken = isTaken(TableDraft.lower(name));
+        if (taken && !ifNotExists) {
+            throw ConstraintsDraft.taken(name);
+        }
+        return !taken;
+    }
+
+    void create(RelationStatement.CreateTable statement) {
+        if (isNew(statement.table().label(), statement.table().ifNotExists())) {
+            TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
+            draft.add(statement);
+            create(draft.table());
+        }
+    }
+
+    /** Returns the number of rows. */
+    long create(RelationStatement.CreateTableAs statement, Prepared query, Object[] parameters) {
+        if (!isNew(statement.table().label(), statement.table().ifNotExists())) {
+            return 0;
+        }
+        TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
+        draft.addResult(query.columns(), statement.columns());
+        TableDefinition table = create(draft.table());
+        return statement.withData() ? changes.fill(run.of(query.plan(), parameters), run.txn(), table, true) : 0;
+    }
+
+    private TableDefinition create(TableDefinition table) {
+        TableWriter writer = run.writer(mount);
+        return defined(writer.create(stored(table, null, false, Set.of())));
+    }
+
+    private TableDefinition defined(StoredTable table) {
+        return DefinitionCodec.decode(mount, table);
+    }
+
+    /**
+     * Assigns key spaces and counters to a definition.
+     *
+     * @param old the table's previous definition, whose counters continue
+     * @param keepsRows whether the rows and the entries of the remaining indexes stay
+     * @param restarted the IDs of the columns that get a new counter
+     */
+    private StoredTable stored(TableDefinition table, @Nullable TableDefinition old, boolean keepsRows,
+            Set<Integer> restarted) {
+        if (table.secondaryIndexes().size() >= StoredTable.MAX_SPACES) {
+            throw SqlState.LIMIT_EXCEEDED.failure("a table can have at most " + (StoredTable.MAX_SPACES - 1)
+                    + " indexes beside its primary key; drop one of them");
+        }
+        TableWriter writer = run.writer(mount);
+        TableDefinition.Stored before = old == null ? null : old.stored();
+        // Columns and indexes draw their IDs from one series.
+        Map<Integer, Long> kept = new HashMap<>();
+        for (int i = 0; old != null && i < old.fields().size(); i++) {
+            if (old.fields().get(i).sequence() != null && !restarted.contains(old.fields().get(i).id())) {
+                kept.put(old.fields().get(i).id(), old.counterOf(i));
+            }
+        }
+        if (old != null && keepsRows) {
+            old.secondaryIndexes().forEach(index -> kept.put(index.id(), old.spaceOf(index)));
+        }
+        long id = before == null ? writer.newId() : before.id();
+        List<Long> spaces = new ArrayList<>(List.of(before != null && keepsRows ? before.storage() : writer.newId()));
+        table.secondaryIndexes().forEach(index -> spaces.add(kept.computeIfAbsent(index.id(), _ -> writer.newId())));
+        List<Long> counters = new ArrayList<>(List.of(before == null ? writer.newId() : before.keyCounter()));
+        table.fields().stream().filter(field -> field.sequence() != null)
+                .forEach(field -> counters.add(kept.computeIfAbsent(field.id(), _ -> writer.newId())));
+        // The storage sets the version, the owner and the grants.
+        return new StoredTable(id, table.name(), 0, Principals.NO_ID, List.of(), spaces, counters, table.otherNames(),
+                DefinitionCodec.encode(table));
+    }
+
+    /** Returns a table with an exclusive lock, or null if it does not exist and that is no error. */
+    private @Nullable TableDefinition locked(String name, boolean ifExists, int privileges) {
+        StoredTable table = run.txn().tables(mount).find(name);
+        if (table == null) {
+            if (ifExists) {
+                return null;
+            }
+            throw SqlState.UNDEFINED_TABLE.failure("table \"" + name + "\" does not exist");
+        }
+        return locked(table, privileges);
+    }
+
+    private TableDefinition locked(StoredTable table, int privileges) {
+        run.txn().tables(mount).require(table, privileges);
+        run.lock(table);
+        return defined(table);
+    }
+
+    private static StoredTable storage(TableDefinition table) {
+        return Objects.requireNonNull(table.stored()).table();
+    }
+
+    /** Locks all tables before it changes one, so that a restart has nothing to undo. */
+    private List<TableDefinition> locked(List<RelationStatement.Name> names, boolean ifExists, int privileges) {
+        return names.stream().map(RelationStatement.Name::name).distinct().sorted()
+                .map(name -> locked(name, ifExists, privileges)).filter(Objects::nonNull).toList();
+    }
+
+    void drop(List<RelationStatement.Name> names, boolean ifExists) {
+        locked(names, ifExists, StoredTable.OWN).forEach(table -> run.writer(mount).drop(storage(table)));
+    }
+
+    void truncate(List<RelationStatement.Name> names, boolean restartsIdentity) {
+        for (TableDefinition old : locked(names, false, StoredTable.TRUNCATE)) {
+            TableDraft draft = TableDraft.of(old, plans, this::isTaken);
+            if (restartsIdentity) {
+                draft.restartAll();
+            }
+            StoredTable emptied = stored(draft.table(), old, false, draft.restarted());
+            if (draft.restarted().isEmpty()) {
+                run.writer(mount).truncate(emptied);
+            } else {
+                run.writer(mount).alter(emptied);
+            }
+        }
+    }
+
+    void alter(RelationStatement.AlterTable statement) {
+        TableDefinition old = locked(statement.name().name(), statement.ifExists(), StoredTable.OWN);
+        if (old == null) {
+            return;
+        }
+        TableDraft draft = TableDraft.of(old, plans, this::isTaken);
+        List<Alteration> ofDefinition = statement.alterations().stream()
+                .filter(alteration -> !(alteration instanceof Alteration.SetOwner)).toList();
+        ofDefinition.forEach(draft::apply);
+        TableDefinition table = ofDefinition.isEmpty() ? old : redefine(old, draft);
+        for (Alteration alteration : statement.alterations()) {
+            if (alteration instanceof Alteration.SetOwner owner) {
+                new TableGrants(context, run).setOwner(storage(table), owner.user());
+            }
+        }
+    }
+
+    void create(RelationStatement.CreateIndex statement) {
+        String name = statement.index().name();
+        // An index that exists already must not wait for the table's writers.
+        if (name == null || !statement.ifNotExists() || isNew(name, true)) {
+            alter(new RelationStatement.AlterTable(statement.table(), false,
+                    List.of(new Alteration.AddConstraint(statement.index()))));
+        }
+    }
+
+    void drop(IndexStatement.Drop statement) {
+        for (String name : statement.names().stream().map(TableDraft::lower).distinct().toList()) {
+            TableDefinition table = StoredTables.findByOtherName(run.txn(), mount, name);
+            if (table != null && table.indexes().stream().anyMatch(index -> index.name().equalsIgnoreCase(name))) {
+                TableDraft draft = TableDraft.of(locked(storage(table), StoredTable.OWN), plans, this::isTaken);
+                draft.dropIndex(name);
+                redefine(table, draft);
+            } else if (IndexDefinition.of(run.txn(), mount).stream().anyMatch(index -> index.name().equalsIgnoreCase(name))) {
+                throw SqlState.NOT_SUPPORTED.failure("DROP INDEX cannot mix indexes of permanent and built-in tables;"
+                        + " drop index \"" + name + "\" in a separate statement");
+            } else if (isTaken(name)) {
+                throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + name + "\" is not an index");
+            } else if (!statement.ifExists()) {
+                throw SqlState.UNDEFINED_OBJECT.failure("index \"" + name + "\" does not exist");
+            }
+        }
+    }
+
+    /** Stores a draft, and brings the rows and indexes into line with it. */
+    private TableDefinition redefine(TableDefinition old, TableDraft draft) {
+        boolean keepsValues = draft.keepsRows(this::constant);
+        TableDefinition wanted = draft.table();
+        List<TableDefinition.Check> checks = draft.unverifiedChecks(wanted);
+        if (!keepsValues || keyId(old) != keyId(wanted)) {
+            // The query is planned first, so that it reads the old key space.
+            Prepared rows = plans.prepare(draft.rowsOf(old), List.of());
+            if (!rows.parameters().isEmpty()) {
+                throw SqlState.UNDEFINED_PARAMETER.failure("ALTER TABLE cannot have parameters");
+            }
+            plans.requirePrivileges(rows);
+            TableDefinition table = defined(run.writer(mount).alter(stored(wanted, old, false, draft.restarted())));
+            changes.fill(run.of(rows.plan(), new Object[0]), run.txn(), table, true);
+            run.verifyChecks(table, checks, TableDraft.qualified(table));
+            return table;
+        }
+        // The planner would trust the new definition, so the rows are checked under the old one.
+        String rows = "(" + draft.rowsOf(old) + ") AS altered";
+        run.verifyNotNull(wanted, draft.unverifiedColumns(), rows);
+        run.verifyChecks(wanted, checks, rows);
+        TableDefinition table = defined(run.writer(mount).alter(stored(wanted, old, true, draft.restarted())));
+        table.secondaryIndexes().stream().filter(index -> index.id() >= old.nextId())
+                .forEach(index -> run.buildIndex(table, index));
+        return table;
+    }
+
+    private static int keyId(TableDefinition table) {
+        TableDefinition.Index key = table.primaryKey();
+        return key == null ? 0 : key.id();
+    }
+
+    private @Nullable String constant(Prepared query) {
+        Object value = Objects.requireNonNull(run.firstRow(query))[0];
+        return value == null ? null : DataTypes.of(query.columns().getFirst().type()).format(value, ZoneOffset.UTC);
+    }
+}

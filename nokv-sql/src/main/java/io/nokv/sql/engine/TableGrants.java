@@ -1,0 +1,108 @@
+package io.nokv.sql.engine;
+
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.RelationStatement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements that change the owners of permanent tables and the privileges on them. Users are stored by ID, so a later user of the same name inherits
+ * nothing. Each method runs inside {@link DefinitionRun#atomically}.
+ */
+record TableGrants(SessionContext context, DefinitionRun run) {
+    void apply(RelationStatement.Grant statement) {
+        String mount = context.options().mount();
+        TableReader reader = run.txn().tables(mount);
+        List<StoredTable> tables = statement.names().isEmpty()
+                ? reader.list()
+                : statement.names().stream().map(name -> table(reader, name)).toList();
+        // Only an owner may learn which users exist.
+        tables.forEach(table -> reader.require(table, StoredTable.OWN));
+        for (StoredTable table : tables) {
+            change(mount, table, grantees(statement.users()), statement.privileges(), statement.grant());
+        }
+    }
+
+    private static StoredTable table(TableReader reader, RelationStatement.Name name) {
+        StoredTable table = name.mayBeStored() ? reader.find(name.name()) : null;
+        if (table == null) {
+            throw SqlState.UNDEFINED_TABLE.failure("table \"" + name.name() + "\" does not exist")
+                    .withHint("grant privileges on views in a statement of their own");
+        }
+        return table;
+    }
+
+    private void change(String mount, StoredTable table, List<Long> grantees, int privileges, boolean grant) {
+        Map<Long, Integer> bits = new TreeMap<>();
+        table.grants().forEach(access -> bits.put(access.grantee(), access.privileges()));
+        for (long grantee : grantees) {
+            int held = bits.getOrDefault(grantee, 0);
+            bits.put(grantee, grant ? held | privileges : held & ~privileges);
+        }
+        List<StoredTable.Access> grants = bits.entrySet().stream().filter(entry -> entry.getValue() != 0)
+                .map(entry -> new StoredTable.Access(entry.getKey(), entry.getValue())).toList();
+        if (!grants.equals(table.grants())) {
+            run.writer(mount).setAccess(table, table.owner(), grants);
+        }
+    }
+
+    void apply(RelationStatement.GrantCreate statement) {
+        if (!context.administers.getAsBoolean()) {
+            throw SqlState.NOT_PERMITTED.failure("only an administrator may grant or revoke the privilege to create tables");
+        }
+        for (String mount : statement.mounts().isEmpty() ? List.of(context.options().mount()) : statement.mounts()) {
+            changeCreators(mount, grantees(statement.users()), statement.grant());
+        }
+    }
+
+    private void changeCreators(String mount, List<Long> grantees, boolean grant) {
+        List<Long> before = run.txn().tables(mount).creators();
+        List<Long> after = new ArrayList<>(before);
+        after.removeAll(grantees);
+        after.addAll(grant ? grantees : List.of());
+        Collections.sort(after);
+        if (!after.equals(before)) {
+            run.writer(mount).setCreators(after);
+        }
+    }
+
+    /** Revokes what users were granted on the tables of all mounts, for DROP OWNED. */
+    void revokeAll(List<String> users) {
+        List<Long> grantees = grantees(users);
+        for (Mount mount : run.txn().mounts()) {
+            if (!mount.isRetired()) {
+                run.txn().tables(mount.name()).list()
+                        .forEach(table -> change(mount.name(), table, grantees, StoredTable.ALL, false));
+                changeCreators(mount.name(), grantees, false);
+            }
+        }
+    }
+
+    /** @param user null for the session's user */
+    void setOwner(StoredTable table, @Nullable String user) {
+        String name = user != null ? user : Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
+        run.writer(context.options().mount()).setAccess(table, name.isEmpty() ? Principals.NO_ID : id(name),
+                table.grants());
+    }
+
+    private List<Long> grantees(List<String> users) {
+        return users.stream().map(user -> user.equals("public") ? StoredTable.PUBLIC : id(user)).distinct().toList();
+    }
+
+    private long id(String user) {
+        long id = context.namespace.users().idOf(user);
+        if (id == Principals.NO_ID) {
+            throw SqlState.UNDEFINED_OBJECT.failure("role \"" + user + "\" does not exist");
+        }
+        return id;
+    }
+}

@@ -1,0 +1,34 @@
+package io.nokv.sql.relation;
+
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.catalog.ViewDefinition;
+import org.jspecify.annotations.Nullable;
+
+/** The stored views and permanent tables that a statement of one user can name. */
+public interface StoredRelations {
+    StoredRelations NONE = new StoredRelations() {
+        @Override
+        public String mount() {
+            return "";
+        }
+
+        @Override
+        public @Nullable ViewDefinition view(String name) {
+            return null;
+        }
+
+        @Override
+        public TableDefinition.@Nullable Stored table(TableUses.Reference reference) {
+            return null;
+        }
+    };
+
+    String mount();
+
+    /** Returns the view with a lower-case name, or null. */
+    @Nullable
+    ViewDefinition view(String name);
+
+    /** Returns the table, or null. */
+    TableDefinition.@Nullable Stored table(TableUses.Reference reference);
+}
