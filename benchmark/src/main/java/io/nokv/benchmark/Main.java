@@ -21,6 +21,7 @@ import io.nokv.benchmark.sql.LargeTreeBenchmark;
 import io.nokv.benchmark.sql.LoadBenchmark;
 import io.nokv.benchmark.sql.ReleaseComparison;
 import io.nokv.benchmark.sql.SqlBenchmark;
+import io.nokv.benchmark.sql.TablesBenchmark;
 import io.nokv.benchmark.sql.TagBenchmark;
 import io.nokv.benchmark.sql.TotalsBenchmark;
 import picocli.CommandLine;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Command;
         ReleaseComparison.class, ScaleBenchmark.class, SparkBenchmark.class, SqlBenchmark.class,
         Start.class,
         WarmUp.class,
-        TagBenchmark.class,
+        TablesBenchmark.class, TagBenchmark.class,
         TotalsBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}

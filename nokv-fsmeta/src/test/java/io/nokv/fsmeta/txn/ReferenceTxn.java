@@ -58,6 +58,14 @@ final class ReferenceTxn implements Txn {
     }
 
     @Override
+    public Txn freeze() {
+        open();
+        ReferenceTxn frozen = new ReferenceTxn(store, version, true);
+        frozen.writes.putAll(writes);
+        return frozen;
+    }
+
+    @Override
     public byte[] get(byte[] key) {
         open();
         Map.Entry<Long, ReferenceTxnRunner.Cell> stored = store.visible(key, version);

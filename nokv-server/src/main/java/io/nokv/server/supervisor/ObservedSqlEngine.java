@@ -197,6 +197,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public void continueBatch() {
+            executor.continueBatch();
+        }
+
+        @Override
         public boolean cancel(long statementId) {
             return executor.cancel(statementId);
         }

@@ -45,6 +45,9 @@ public interface SqlExecutor extends AutoCloseable {
         return counts;
     }
 
+    /** Makes the next {@link #executeBatch} a part of the previous one, so that it reads the same version at READ COMMITTED. */
+    default void continueBatch() {}
+
     /** See {@link SqlSession#cancel}. */
     boolean cancel(long statementId);
 

@@ -38,8 +38,8 @@ public final class DefinitionCodec {
         out.list(table.indexes(), index -> {
             out.number(index.id());
             out.text(index.name());
-            out.list(index.columns(), out::number);
-            out.list(index.descending(), out::number);
+            out.list(index.columns(), column -> out.number(column));
+            out.list(index.descending(), column -> out.number(column));
             out.flag(index.unique());
             out.flag(index.primary());
             out.flag(index.constraint());
@@ -47,7 +47,7 @@ public final class DefinitionCodec {
         out.list(table.checks(), check -> {
             out.text(check.name());
             out.text(check.expression());
-            out.list(check.columns(), out::number);
+            out.list(check.columns(), column -> out.number(column));
         });
         return out.bytes.toByteArray();
     }

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param stored null for a temporary table
  */
 public record TableDefinition(String name, String label, String comment, List<TableColumn> columns,
-        List<Field> fields, List<Index> indexes, List<Check> checks, OnCommit onCommit, int nextId, @Nullable Stored stored) {
+        List<Field> fields, List<Index> indexes, List<Check> checks, OnCommit onCommit, int nextId,
+        @Nullable Stored stored) {
     /** The schema of temporary tables and views. */
     public static final String TEMP_SCHEMA = "pg_temp";
     public static final int MAX_COLUMNS = 1_600;
@@ -118,7 +119,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
     /** The ways in which a plan reads the table. Each has a schema in the planner's catalog. */
     public enum Form {
         ROWS(TEMP_SCHEMA),
-        /** The rows with their numbers, by which a change deletes them. */
+        /** The rows with their IDs, by which they are changed and locked: numbers in a temporary table, and keys in a permanent one. */
         NUMBERED("nokv_numbered"),
         /** Only the row that RETURNING is evaluated for. */
         CURRENT("nokv_current"),
@@ -246,6 +247,11 @@ public record TableDefinition(String name, String label, String comment, List<Ta
             return table;
         }
 
+        /** Returns the same table in another form. */
+        public Relation as(Form other) {
+            return new Relation(table, other, null);
+        }
+
         public Form form() {
             return form;
         }
@@ -270,7 +276,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
                 row.add(table.fields.get(i).label, table.columns.get(i).type(types));
             }
             if (form == Form.NUMBERED) {
-                row.add(ROW_NUMBER, SqlTypeName.INTEGER);
+                row.add(ROW_NUMBER, table.isTemporary() ? SqlTypeName.INTEGER : SqlTypeName.VARBINARY);
             }
             return row.build();
         }

@@ -14,6 +14,7 @@ public record TempDefinitions(Map<String, TableDefinition> tables, Map<String, V
     /** Returns the table that has an index with this name. */
     public Optional<TableDefinition> tableOfIndex(String index) {
         return tables.values().stream()
-                .filter(table -> table.indexes().stream().anyMatch(each -> each.name().equalsIgnoreCase(index))).findFirst();
+                .filter(table -> table.indexes().stream().anyMatch(each -> each.name().equalsIgnoreCase(index)))
+                .findFirst();
     }
 }

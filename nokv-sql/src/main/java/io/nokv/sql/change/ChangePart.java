@@ -11,13 +11,26 @@ import org.jspecify.annotations.Nullable;
  * @param change null for the main query
  * @param query finds the rows
  * @param returning the query of one changed row; null without RETURNING
+ * @param checks the query of the CHECK constraints for one row; null if there are none
+ * @param isPlainInsert whether it only inserts parameters, literals and defaults, so that its query reads no table and keeps no state
  * @param isMain false for an item of WITH
  * @param result the table from which later parts read the returned rows; null if there are none
  */
-public record ChangePart(@Nullable Change change, Operator query, @Nullable Operator returning, boolean isMain,
+public record ChangePart(@Nullable Change change, Operator query, @Nullable Operator returning,
+        @Nullable Operator checks, boolean isPlainInsert, boolean isMain,
         TableDefinition.@Nullable Relation result) {
+    /** Creates a main part without RETURNING and CHECK constraints. */
+    public ChangePart(@Nullable Change change, Operator query) {
+        this(change, query, null, null, false, true, null);
+    }
+
+    /** Returns whether it changes a temporary table. */
+    public boolean changesTemporary() {
+        return change != null && change.isTemporary();
+    }
+
     /** Returns whether it changes a table other than a temporary one. */
     public boolean changesNamespace() {
-        return change != null && change.table() != null;
+        return change != null && !change.isTemporary();
     }
 }

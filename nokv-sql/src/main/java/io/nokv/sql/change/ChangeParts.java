@@ -3,12 +3,18 @@ package io.nokv.sql.change;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.scan.TempScan;
+import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
+import io.nokv.sql.scratch.RowSet;
+import io.nokv.sql.table.RowStore;
+import io.nokv.sql.table.StoredRows;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempWriter;
 import java.util.ArrayList;
@@ -19,7 +25,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution of a statement that changes temporary tables, or has changes in its WITH clause. The parts run one after the other, each to its end.
+ * The execution of a statement that changes temporary or permanent tables, or has changes in its WITH clause. The parts run one after the other, each to its end.
  * All of them read the database as it was before the statement. Used by one thread.
  */
 public final class ChangeParts implements AutoCloseable {
@@ -27,6 +33,11 @@ public final class ChangeParts implements AutoCloseable {
     private final TempSchema base;
     private final Clock clock;
     private final Map<String, TempWriter> writers = new TreeMap<>();
+
+    /** The permanent tables by name, and the sets of their changed keys. */
+    private final Map<String, StoredRows> stored = new TreeMap<>();
+    private final List<RowSet> touched = new ArrayList<>(0);
+    private boolean hasSeveralParts;
     private final AffectedRows affected;
     private final List<StatementRows> results = new ArrayList<>();
     /** The result of the main part, until the caller takes it over. */
@@ -46,7 +57,11 @@ public final class ChangeParts implements AutoCloseable {
      * @return the temporary tables after the statement
      */
     public TempSchema run(List<ChangePart> parts) {
-        if (parts.stream().anyMatch(ChangePart::changesNamespace)) {
+        hasSeveralParts = parts.size() > 1;
+        if (!hasSeveralParts && parts.getFirst().isPlainInsert() && parts.getFirst().changesNamespace()) {
+            // It reads nothing, and a frozen view would record each of its writes.
+            run(parts.getFirst(), (NamespaceTxn) execution.views().current());
+        } else if (parts.stream().anyMatch(ChangePart::changesNamespace)) {
             NamespaceTxn txn = (NamespaceTxn) execution.views().current();
             try (NamespaceView before = txn.frozenView()) {
                 execution.views().readFrom(before);
@@ -94,8 +109,24 @@ public final class ChangeParts implements AutoCloseable {
             return Changes.apply(change, WriteLocks.around(change, part.query()), part.returning(), execution,
                     Objects.requireNonNull(txn), clock, affected);
         }
-        TempWriter writer = writers.computeIfAbsent(change.tableName(), name -> new TempWriter(base.rows(name)));
-        return new TempChanges(change, writer, part.returning(), execution).apply(part.query());
+        RowStore store = change.isTemporary()
+                ? writers.computeIfAbsent(change.tableName(), name -> new TempWriter(base.rows(name)))
+                : stored.computeIfAbsent(change.tableName(), _ -> open(change, Objects.requireNonNull(txn)));
+        return new TableChanges(change, part, store, execution).apply(WriteLocks.around(change, part.query()));
+    }
+
+    private StoredRows open(Change change, NamespaceTxn txn) {
+        TableDefinition.Stored table = Objects.requireNonNull(change.definition().stored());
+        TableWriter storage = txn.tables(table.mount());
+        StatementLocks.lockForWriting(execution, storage, table.table());
+        RowSet keys = null;
+        if (hasSeveralParts || change.joined() || change.verb() == Change.Verb.MERGE
+                || (change.conflict() != null && !change.skipsConflicts())) {
+            keys = new RowSet(execution.terms().workspace().scratch());
+            touched.add(keys);
+        }
+        return new StoredRows(change.definition(), storage, keys, execution.rowMemory().newSlot()::set,
+                (space, unique) -> StatementLocks.lockUniqueKeys(execution, table, space, unique));
     }
 
     /** Reads the whole result before the commit, because an error in it must undo the changes. */
@@ -119,6 +150,7 @@ public final class ChangeParts implements AutoCloseable {
     public void close() {
         try (affected) {
             results.forEach(StatementRows::close);
+            touched.forEach(RowSet::close);
             if (main != null) {
                 main.returned().close();
             }

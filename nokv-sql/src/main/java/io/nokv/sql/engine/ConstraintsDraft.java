@@ -60,7 +60,8 @@ final class ConstraintsDraft {
                     index.constraint())));
         }
         if (like.withChecks()) {
-            table.checks().forEach(check -> copies.add(new RelationStatement.CheckSpec(check.name(), check.expression())));
+            table.checks()
+                    .forEach(check -> copies.add(new RelationStatement.CheckSpec(check.name(), check.expression())));
         }
         return copies;
     }
@@ -88,7 +89,8 @@ final class ConstraintsDraft {
             }
             case RelationStatement.CheckSpec check -> {
                 StatementRelations.requireSelfContained(check.expression(), "a CHECK constraint");
-                List<String> used = ExpressionText.columns(check.expression()).stream().filter(columns::contains).toList();
+                List<String> used = ExpressionText.columns(check.expression()).stream().filter(columns::contains)
+                        .toList();
                 String name = check.name() != null
                         ? requireNewConstraint(check.name(), table)
                         : generatedName(table + (used.size() == 1 ? "_" + used.getFirst() : ""), "_check",
@@ -191,7 +193,8 @@ final class ConstraintsDraft {
         if (hasIndex(name) && !isFree.test(renamed)) {
             throw taken(renamed);
         }
-        keys.replaceAll(key -> key.constraint && key.name.equalsIgnoreCase(name) ? key.with(renamed, each -> each) : key);
+        keys.replaceAll(
+                key -> key.constraint && key.name.equalsIgnoreCase(name) ? key.with(renamed, each -> each) : key);
         conditions.replaceAll(each -> each.name.equalsIgnoreCase(name)
                 ? new Condition(renamed, each.expression, each.columns, each.isNew)
                 : each);

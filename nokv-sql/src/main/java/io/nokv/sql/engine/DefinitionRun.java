@@ -59,7 +59,7 @@ final class DefinitionRun {
 
     /** Returns the arguments for a plan that is part of the statement. */
     Run of(PlannedStatement plan, Object[] parameters) {
-        return new Run(plan, parameters, statementId, 0, millisLeft());
+        return new Run(plan, parameters, statementId, 0, millisLeft(), plan.locks() || plan.changes() ? locks : null);
     }
 
     /**

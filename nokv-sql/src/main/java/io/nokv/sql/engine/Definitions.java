@@ -51,14 +51,17 @@ final class Definitions {
             case RelationStatement.CreateTable create when !create.table().temporary() ->
                 ofTables("create a table", tables -> tables.create(create));
             case RelationStatement.AlterTable alter ->
-                isPermanent(alter.name()) ? ofTables("alter a table", tables -> tables.alter(alter)) : alterTemporary(alter);
+                isPermanent(alter.name())
+                        ? ofTables("alter a table", tables -> tables.alter(alter))
+                        : alterTemporary(alter);
             case RelationStatement.CreateIndex index when isPermanent(index.table()) ->
                 ofTables("create an index", tables -> tables.create(index));
             case RelationStatement.DropTables drop ->
                 ofBothKinds(drop.names(), names -> new RelationStatement.DropTables(names, drop.ifExists()),
                         "drop a table", names -> tables -> tables.drop(names, drop.ifExists()));
             case RelationStatement.Truncate truncate ->
-                ofBothKinds(truncate.names(), names -> new RelationStatement.Truncate(names, truncate.restartsIdentity()),
+                ofBothKinds(truncate.names(),
+                        names -> new RelationStatement.Truncate(names, truncate.restartsIdentity()),
                         "truncate a table", names -> tables -> tables.truncate(names, truncate.restartsIdentity()));
             case RelationStatement.GrantCreate grant -> ofGrants(grants -> grants.apply(grant));
             case RelationStatement.Grant grant when grant.names().isEmpty()
@@ -102,7 +105,8 @@ final class Definitions {
     private SqlResult ofBothKinds(List<Name> names, Function<List<Name>, RelationStatement> forTemporary, String action,
             Function<List<Name>, Consumer<TableCommands>> forPermanent) {
         List<Name> permanent = names.stream().filter(this::isPermanent).toList();
-        RelationStatement others = forTemporary.apply(names.stream().filter(name -> !permanent.contains(name)).toList());
+        RelationStatement others = forTemporary
+                .apply(names.stream().filter(name -> !permanent.contains(name)).toList());
         Runnable ofOthers = () -> changes.changeTemporary(() -> temporary.apply(others));
         if (permanent.isEmpty()) {
             ofOthers.run();
@@ -153,7 +157,8 @@ final class Definitions {
         switch (statement) {
             case IndexStatement.Drop drop when temporary.isTemporary(drop) ->
                 changes.changeTemporary(() -> temporary.drop(drop));
-            case IndexStatement.Drop drop when isOfTables(drop) -> ofTables("drop an index", tables -> tables.drop(drop));
+            case IndexStatement.Drop drop when isOfTables(drop) ->
+                ofTables("drop an index", tables -> tables.drop(drop));
             case IndexStatement.CreateOnColumns create when create.mount() == null
                     && temporary.isTemporary(create.written().table()) ->
                 changes.changeTemporary(() -> temporary.apply(create.written()));

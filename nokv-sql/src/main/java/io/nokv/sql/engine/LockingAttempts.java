@@ -5,10 +5,12 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.lock.WriteLocks;
+import io.nokv.sql.parse.Change;
 import java.util.List;
 import java.util.function.Function;
 
@@ -56,10 +58,16 @@ final class LockingAttempts {
         }
     }
 
+    /** Every writer of a permanent table locks the table. */
+    private static boolean takesLocks(ChangePart part) {
+        Change change = part.change();
+        return change != null && (change.table() == null ? !change.isTemporary() : WriteLocks.areNeeded(change));
+    }
+
     private SqlResult runUntilSettled(Run run, NamespaceTxn txn, int mark, Function<Run, SqlResult> attempt) {
         context.advisoryLocks.restartStatement();
         if (!run.plan().locks()
-                && !run.plan().hasPart(part -> part.change() != null && WriteLocks.areNeeded(part.change()))) {
+                && !run.plan().hasPart(LockingAttempts::takesLocks)) {
             return attempt.apply(run);
         }
         txn.lockAs(context.lockId);

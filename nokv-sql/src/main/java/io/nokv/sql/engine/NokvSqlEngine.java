@@ -197,7 +197,8 @@ public final class NokvSqlEngine implements SqlEngine {
             coldPlanner.lock();
         }
         try {
-            PlannedStatement plan = plan(text.sql(), text.declared(), text.dialect(), TempDefinitions.NONE, StoredRelations.NONE,
+            PlannedStatement plan = plan(text.sql(), text.declared(), text.dialect(), TempDefinitions.NONE,
+                    StoredRelations.NONE,
                     () -> closed).plan();
             hasPlannedFragment = true;
             return plan;
@@ -212,7 +213,8 @@ public final class NokvSqlEngine implements SqlEngine {
     public void warmUp() {
         warmingUp = true;
         try {
-            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, StoredRelations.NONE, () -> closed));
+            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, StoredRelations.NONE,
+                    () -> closed));
         } finally {
             warmingUp = false;
         }

@@ -22,7 +22,7 @@ final class OutageWait {
     static boolean appliesTo(SessionContext context, Run run) {
         return context.engine.isOfCluster() && run.timeoutMillis() > 0
                 && !Long.toString(run.timeoutMillis()).equals(context.options().defaults().get("statement_timeout"))
-                && (!run.plan().changes() || run.plan().parts().size() > 1 || run.plan().change().temporary() != null
+                && (!run.plan().changes() || run.plan().parts().size() > 1 || run.plan().change().definition() != null
                         || Changes.isTransactional(run.plan().change()));
     }
 

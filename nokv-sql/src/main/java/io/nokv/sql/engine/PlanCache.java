@@ -34,7 +34,8 @@ final class PlanCache {
     private static final int SESSIONS_SHARE = 4;
 
     /** @param mount empty unless the plan depends on the tables of a mount */
-    private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary, String mount) {}
+    private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
+            String mount) {}
 
     private final Function<Dialect, SqlPlanner> newPlanner;
     private final Map<Dialect, SqlPlanner> planners = new ConcurrentHashMap<>();

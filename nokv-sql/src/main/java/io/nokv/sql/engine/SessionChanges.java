@@ -17,6 +17,8 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.temp.TempSchema;
@@ -50,7 +52,7 @@ final class SessionChanges {
 
     SqlResult change(Run run) {
         Change change = run.plan().change();
-        if (run.plan().parts().size() > 1 || change.temporary() != null) {
+        if (run.plan().parts().size() > 1 || change.definition() != null) {
             return changeInParts(run, run.plan().parts(), temporary.current(), !run.plan().columns().isEmpty());
         }
         transaction.requireWritable("change " + change.tableName());
@@ -126,7 +128,7 @@ final class SessionChanges {
             } catch (RuntimeException e) {
                 SqlFailure failure = SqlErrors.of(e);
                 if (!failure.sqlState().equals(SqlState.CONFLICT.code())
- || failure.reason().equals(SqlState.STALE_DEFINITION.name()) || attempt == maxAttempts) {
+                        || failure.reason().equals(SqlState.STALE_DEFINITION.name()) || attempt == maxAttempts) {
                     throw failure;
                 }
                 long most = BACKOFF_NANOS << Math.min(attempt, 6);
@@ -252,13 +254,38 @@ final class SessionChanges {
 
     /** Runs the query of CREATE TABLE AS or ALTER TABLE, and installs {@code schema} with the rows in its empty table. */
     SqlResult fill(Run run, TempSchema schema, TableDefinition table, boolean withData) {
+        return changeInParts(run, filling(run, table, withData), schema, false);
+    }
+
+    /** Inserts the rows of a query into a permanent table, and returns their number. After a failure the caller rolls the transaction back. */
+    long fill(Run run, NamespaceTxn txn, TableDefinition table, boolean withData) {
+        return returning(run, txn, false, execution -> {
+            try (ChangeParts running = new ChangeParts(execution, temporary.current(), ports.clock())) {
+                temporary.set(running.run(filling(run, table, withData)));
+                return running.takeResult();
+            }
+        }).updateCount();
+    }
+
+    /** Returns the parts of a statement, with an INSERT of the main query's rows in place of that query. */
+    private static List<ChangePart> filling(Run run, TableDefinition table, boolean withData) {
         ChangePart insert = new ChangePart(
-                new Change(Change.Verb.INSERT, null, table, List.of(), table.columnNames(), false,
-                        null),
-                withData ? run.plan().operator() : _ -> Cursor.empty(), null, true, null);
-        return changeInParts(run, withData && run.plan().changes()
+                new Change(Change.Verb.INSERT, null, table, List.of(), table.columnNames(), false, null),
+                withData ? run.plan().operator() : _ -> Cursor.empty());
+        return withData && run.plan().changes()
                 ? run.plan().parts().stream().map(part -> part.isMain() ? insert : part).toList()
-                : List.of(insert), schema, false);
+                : List.of(insert);
+    }
+
+    /** Runs a {@linkplain ChangePart#isPlainInsert plain INSERT} as one statement for several rows of parameters. */
+    SqlResult insertAll(Run run, List<Object[]> parameters) {
+        ChangePart one = run.plan().parts().getFirst();
+        Operator all = RowOperators.unionAll(parameters.stream().<Operator>map(values -> x -> {
+            x.bindLast(values);
+            return one.query().open(x);
+        }).toList());
+        return changeInParts(run, List.of(new ChangePart(one.change(), all, null, one.checks(), true, true, null)),
+                temporary.current(), false);
     }
 
     /** The temporary tables change only when the changes of the namespace have succeeded, and in autocommit mode are committed. */
@@ -277,7 +304,7 @@ final class SessionChanges {
                         return running.takeResult();
                     }
                 });
-        changeTemporary(() -> {
+        Supplier<TempSchema> execute = () -> {
             TempTables.requireWithinLimit(base);
             if (ofNamespace) {
                 transaction.requireWritable("change " + parts.stream().filter(ChangePart::changesNamespace)
@@ -297,7 +324,12 @@ final class SessionChanges {
                 }
             }
             return Objects.requireNonNull(written.get());
-        });
+        };
+        if (parts.stream().anyMatch(ChangePart::changesTemporary)) {
+            changeTemporary(execute);
+        } else {
+            var _ = execute.get();
+        }
         return Objects.requireNonNull(result.get());
     }
 }

@@ -174,7 +174,8 @@ final class SessionContext {
         if (transaction.inBlock()) {
             return transaction.isDirty() ? null : namespace.view(transaction.begin().version());
         }
-        return CallContext.current().withMaxStalenessMillis(forbidsStaleReads ? 0 : options.maxStalenessMillis()).call(() -> namespace.view(0));
+        return CallContext.current().withMaxStalenessMillis(forbidsStaleReads ? 0 : options.maxStalenessMillis())
+                .call(() -> namespace.view(0));
     }
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */

@@ -16,6 +16,7 @@ import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlExecutor;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.change.ChangePart;
@@ -24,6 +25,7 @@ import io.nokv.sql.change.UserChanges;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.parse.IndexStatement;
@@ -33,10 +35,12 @@ import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempSchema;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The executor of a session. In a transaction, reads before the first change go to a view of their own at the transaction's version, so
@@ -44,6 +48,12 @@ import java.util.function.BooleanSupplier;
  * before the next change or the end.
  */
 final class SessionExecutor implements SqlExecutor {
+    /** A larger batch is converted and inserted row by row. */
+    private static final long MAX_BOUND_BATCH_BYTES = 4L << 20;
+
+    /** The beginnings of the SQLSTATEs of cancellations, lock timeouts and deadlocks, after which a batch is not run again. */
+    private static final List<String> NOT_REPEATED_STATES = List.of("57", "55P03", "40P01");
+
     private final NokvSqlEngine engine;
     private final LocalNamespace namespace;
     private final SessionContext context;
@@ -91,9 +101,11 @@ final class SessionExecutor implements SqlExecutor {
         return switch (StatementParser.definition(sql)) {
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
-            case RelationStatement.CreateTableAs table -> withQuery(sql, table, plans.prepareStatement(table.query(), declared));
+            case RelationStatement.CreateTableAs table ->
+                withQuery(sql, table, plans.prepareStatement(table.query(), declared));
             case RelationStatement statement ->
-                new PreparedRelationStatement(sql, statement, null, Definitions.mayBeSessionLocal(statement, tempCommands));
+                new PreparedRelationStatement(sql, statement, null,
+                        Definitions.mayBeSessionLocal(statement, tempCommands));
             case null, default -> plans.prepareStatement(sql, declared);
         };
     }
@@ -111,7 +123,8 @@ final class SessionExecutor implements SqlExecutor {
 
     private PreparedSql withQuery(String sql, RelationStatement createTable, Prepared query) {
         return new PreparedRelationStatement(sql, createTable, query,
-                Definitions.mayBeSessionLocal(createTable, tempCommands) && !query.plan().hasPart(ChangePart::changesNamespace));
+                Definitions.mayBeSessionLocal(createTable, tempCommands)
+                        && !query.plan().hasPart(ChangePart::changesNamespace));
     }
 
     @Override
@@ -146,11 +159,64 @@ final class SessionExecutor implements SqlExecutor {
     public long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
         inBatch = true;
         try {
-            return SqlExecutor.super.executeBatch(statement, rows, statementId, timeoutMillis);
+            long[] counts = statement instanceof Prepared prepared && rows.size() > 1 && transaction.inBlock()
+                    ? insertAll(prepared, rows, statementId, timeoutMillis)
+                    : null;
+            return counts != null
+                    ? counts
+                    : SqlExecutor.super.executeBatch(statement, rows, statementId, timeoutMillis);
         } finally {
             inBatch = false;
             continuesBatch = false;
         }
+    }
+
+    @Override
+    public void continueBatch() {
+        continuesBatch = true;
+    }
+
+    /**
+     * Inserts a batch into a temporary or permanent table as one statement. Returns null, and has changed nothing, if the statement is of another
+     * kind or a row is rejected. Running the rows one by one then finds that row.
+     */
+    private long @Nullable [] insertAll(Prepared prepared, List<List<Object>> rows, long statementId,
+            long timeoutMillis) {
+        if (prepared.plan().parts().size() != 1 || !prepared.plan().parts().getFirst().isPlainInsert()) {
+            return null;
+        }
+        requireOpen();
+        long[] counts = new long[rows.size()];
+        try {
+            context.beginStatement(continuesBatch);
+            continuesBatch = true;
+            long count = plans.run(prepared, each -> bind(rows.getFirst(), each.plan()),
+                    each -> insertBound(each.plan(), rows, statementId, timeoutMillis)).updateCount();
+            Arrays.fill(counts, count / rows.size());
+            return count == 0 ? null : counts;
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            SqlFailure failure = SqlErrors.of(e);
+            if (NOT_REPEATED_STATES.stream().anyMatch(failure.sqlState()::startsWith)) {
+                throw failure.inBatchRow(0);
+            }
+            return null;
+        }
+    }
+
+    /** Inserts no row if the batch is too large. */
+    private SqlResult insertBound(PlannedStatement plan, List<List<Object>> rows, long statementId,
+            long timeoutMillis) {
+        List<Object[]> parameters = new ArrayList<>(rows.size());
+        long bytes = 0;
+        for (List<Object> row : rows) {
+            parameters.add(bind(row, plan));
+            bytes += MemoryBudget.weight(parameters.getLast());
+            if (bytes > MAX_BOUND_BATCH_BYTES) {
+                return new UpdateResult(0);
+            }
+        }
+        Run run = new Run(plan, parameters.getFirst().clone(), statementId, 0, timeoutMillis);
+        return StatementTime.limit(engine.ports().clock(), timeoutMillis, () -> changes.insertAll(run, parameters));
     }
 
     private SqlResult run(Prepared prepared, List<Object> parameters, long statementId, long maxRows,

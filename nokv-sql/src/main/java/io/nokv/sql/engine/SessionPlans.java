@@ -70,7 +70,8 @@ final class SessionPlans {
         try {
             Prepared query = prepare(sql, types);
             if (!query.isRepeatable()) {
-                throw SqlState.NOT_SUPPORTED.failure("the argument of AS OF cannot lock rows or call a volatile function");
+                throw SqlState.NOT_SUPPORTED
+                        .failure("the argument of AS OF cannot lock rows or call a volatile function");
             }
             Object[] row = context.read(view -> context.firstRow(query, values, view, 0, VERSION_TIMEOUT_MILLIS));
             // The scan reports a NULL.

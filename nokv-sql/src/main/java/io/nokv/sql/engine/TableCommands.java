@@ -198,7 +198,8 @@ final class TableCommands {
                 TableDraft draft = TableDraft.of(locked(storage(table), StoredTable.OWN), plans, this::isTaken);
                 draft.dropIndex(name);
                 redefine(table, draft);
-            } else if (IndexDefinition.of(run.txn(), mount).stream().anyMatch(index -> index.name().equalsIgnoreCase(name))) {
+            } else if (IndexDefinition.of(run.txn(), mount).stream()
+                    .anyMatch(index -> index.name().equalsIgnoreCase(name))) {
                 throw SqlState.NOT_SUPPORTED.failure("DROP INDEX cannot mix indexes of permanent and built-in tables;"
                         + " drop index \"" + name + "\" in a separate statement");
             } else if (isTaken(name)) {

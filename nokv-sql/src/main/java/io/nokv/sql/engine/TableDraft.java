@@ -311,7 +311,8 @@ final class TableDraft {
                 }
             }
             case Alteration.SetOwner _ ->
-                throw SqlState.NOT_SUPPORTED.failure("a temporary table belongs to its session, and has no other owner");
+                throw SqlState.NOT_SUPPORTED
+                        .failure("a temporary table belongs to its session, and has no other owner");
         }
     }
 
@@ -482,7 +483,8 @@ final class TableDraft {
         unverifiedChecks(table).forEach(
                 check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table));
         newDefaults.stream().filter(column -> !temporary && find(column) != null).forEach(
-                column -> plans.validate("UPDATE " + alone + " SET " + CopyStatement.quoted(column) + " = DEFAULT", table));
+                column -> plans.validate("UPDATE " + alone + " SET " + CopyStatement.quoted(column) + " = DEFAULT",
+                        table));
         return table;
     }
 }

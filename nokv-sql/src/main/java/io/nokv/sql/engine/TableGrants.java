@@ -57,7 +57,8 @@ record TableGrants(SessionContext context, DefinitionRun run) {
 
     void apply(RelationStatement.GrantCreate statement) {
         if (!context.administers.getAsBoolean()) {
-            throw SqlState.NOT_PERMITTED.failure("only an administrator may grant or revoke the privilege to create tables");
+            throw SqlState.NOT_PERMITTED
+                    .failure("only an administrator may grant or revoke the privilege to create tables");
         }
         for (String mount : statement.mounts().isEmpty() ? List.of(context.options().mount()) : statement.mounts()) {
             changeCreators(mount, grantees(statement.users()), statement.grant());
@@ -79,7 +80,7 @@ record TableGrants(SessionContext context, DefinitionRun run) {
     void revokeAll(List<String> users) {
         List<Long> grantees = grantees(users);
         for (Mount mount : run.txn().mounts()) {
-            if (!mount.isRetired()) {
+            if (mount.state() == Mount.State.ACTIVE) {
                 run.txn().tables(mount.name()).list()
                         .forEach(table -> change(mount.name(), table, grantees, StoredTable.ALL, false));
                 changeCreators(mount.name(), grantees, false);
@@ -89,7 +90,9 @@ record TableGrants(SessionContext context, DefinitionRun run) {
 
     /** @param user null for the session's user */
     void setOwner(StoredTable table, @Nullable String user) {
-        String name = user != null ? user : Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
+        String name = user != null
+                ? user
+                : Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
         run.writer(context.options().mount()).setAccess(table, name.isEmpty() ? Principals.NO_ID : id(name),
                 table.grants());
     }

@@ -113,7 +113,8 @@ final class TempCommands {
     TempSchema withEmptyTable(Altered altered) {
         TempSchema schema = tables.current().without(altered.oldName).with(tables.create(altered.table));
         for (SequenceDefinition sequence : altered.table.sequences()) {
-            schema = schema.with(Objects.requireNonNull(tables.current().sequences().get(sequence.name())).as(sequence));
+            schema = schema
+                    .with(Objects.requireNonNull(tables.current().sequences().get(sequence.name())).as(sequence));
         }
         return schema;
     }
@@ -179,7 +180,8 @@ final class TempCommands {
             schema = schema.with(tables.create(table(schema, name).table()));
             if (statement.restartsIdentity()) {
                 for (TempSequence sequence : schema.sequencesOf(name.name())) {
-                    schema = schema.with(new TempSequence(sequence.definition().restartedAt(sequence.definition().start())));
+                    schema = schema
+                            .with(new TempSequence(sequence.definition().restartedAt(sequence.definition().start())));
                 }
             }
         }

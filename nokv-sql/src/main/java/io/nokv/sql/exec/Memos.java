@@ -47,6 +47,11 @@ public final class Memos {
         return (T) states.computeIfAbsent(owner, _ -> first.get());
     }
 
+    /** Returns the state of an owner, or null if it has none yet. */
+    public @Nullable Object stateIfPresent(Object owner) {
+        return states.get(owner);
+    }
+
     /** Registers an action that releases such a state when the execution closes. */
     public void onClose(Runnable action) {
         closers.add(action);

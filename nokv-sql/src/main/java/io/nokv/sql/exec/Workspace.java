@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastValues the results of {@code currval} for the sequences of permanent tables, by counter
  */
-public record Workspace(TemporarySpace scratch, TempSchema temporary, SessionRandom random, Map<Long, Long> lastValues) {
+public record Workspace(TemporarySpace scratch, TempSchema temporary, SessionRandom random,
+        Map<Long, Long> lastValues) {
     /** The states of the session's generators: that of {@code random()}, and the sequences in the order of their names. */
     public record Position(SessionRandom.@Nullable State random, List<TempSequence.State> sequences) {}
 

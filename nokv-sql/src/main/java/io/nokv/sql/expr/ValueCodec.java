@@ -26,7 +26,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of SQL values between nodes and in temporary files. It is self-describing and lossless, down to the Java class of a number. Nodes of
+ * The encoding of SQL values between nodes, in temporary files and in the rows of permanent tables. It is self-describing and lossless, down to the Java class of a number. Nodes of
  * different releases exchange it, so a tag never changes its meaning.
  */
 public final class ValueCodec {
@@ -98,7 +98,8 @@ public final class ValueCodec {
         return row;
     }
 
-    private static void skip(ByteReader in) {
+    /** Skips one value without decoding it. */
+    public static void skip(ByteReader in) {
         int tag = in.u8();
         switch (tag) {
             case INTEGER, BIGINT -> in.varint();

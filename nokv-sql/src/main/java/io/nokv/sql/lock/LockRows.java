@@ -2,12 +2,13 @@ package io.nokv.sql.lock;
 
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.expr.Expr;
-import io.nokv.sql.lock.StatementLocks.InodeLock;
+import io.nokv.sql.lock.StatementLocks.Request;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,10 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class LockRows implements Operator {
     private static final int MAX_BATCH = 256;
 
-    /** A locked table, with the fields of the input that have its mount and its inode. */
-    public record Target(int mountField, int inodeField, Mode mode, Policy policy) {
-        InodeLock keyOf(Object[] row) {
-            return new InodeLock((String) row[mountField], ((Number) row[inodeField]).longValue(), mode);
+    /**
+     * A locked table, with the fields of the input that have its mount and its inode.
+     *
+     * @param table null for a built-in table. Both fields of a permanent table have the row's key
+     */
+    public record Target(TableDefinition.@Nullable Stored table, int mountField, int inodeField, Mode mode,
+            Policy policy) {
+        Request keyOf(Object[] row) {
+            return new Request(table == null
+                    ? new RowLock.Inode((String) row[mountField], ((Number) row[inodeField]).longValue())
+                    : new RowLock.Key(table, table.storage(), (byte[]) row[inodeField]), mode);
         }
     }
 
@@ -102,10 +110,10 @@ public final class LockRows implements Operator {
             }
         }
 
-        /** Returns whether all inodes of the first row are locked. */
+        /** Returns whether the first row is locked in all tables. */
         private boolean lockFirst() {
             for (Target target : targets) {
-                InodeLock key = target.keyOf(ahead.element());
+                Request key = target.keyOf(ahead.element());
                 if (locks.decision(key) == null) {
                     int wanted = target.equals(targets.getFirst()) ? wanted() : 1;
                     locks.decide(x, candidates(target, wanted), target.policy, wanted);
@@ -122,18 +130,18 @@ public final class LockRows implements Operator {
             return Math.clamp(total == Long.MAX_VALUE ? locked / 4 : total - locked, 1, MAX_BATCH);
         }
 
-        /** Returns the undecided inodes of the next rows. It ends before a row that could fill the limit without a lock of its own. */
-        private List<InodeLock> candidates(Target target, int wanted) {
+        /** Returns the undecided locks of the next rows. It ends before a row that could fill the limit without a lock of its own. */
+        private List<Request> candidates(Target target, int wanted) {
             long count = target.policy == Policy.SKIP && target.equals(targets.getFirst())
                     ? Math.min(MAX_BATCH, wanted + Math.max(skipped, lastSkipped))
                     : wanted;
             readAhead(count);
-            String mount = target.keyOf(ahead.element()).mount();
-            Set<InodeLock> keys = new LinkedHashSet<>();
+            String mount = target.keyOf(ahead.element()).row().mount();
+            Set<Request> keys = new LinkedHashSet<>();
             for (Object[] row : ahead) {
-                InodeLock key = target.keyOf(row);
+                Request key = target.keyOf(row);
                 Boolean decision = locks.decision(key);
-                if (keys.size() == count || !key.mount().equals(mount) || Boolean.TRUE.equals(decision)
+                if (keys.size() == count || !key.row().mount().equals(mount) || Boolean.TRUE.equals(decision)
                         || (decision == null && !keys.add(key) && total != Long.MAX_VALUE)) {
                     break;
                 }

@@ -5,11 +5,13 @@ import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Outcome;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.SelectedPaths;
@@ -34,18 +36,19 @@ public final class StatementLocks {
         RELEASING_LOCKS
     }
 
-    /** A lock on the inode of a row. */
-    record InodeLock(String mount, long inode, Mode mode) {}
+    record Request(RowLock row, Mode mode) {}
 
     private static final Set<Reason> LOCK_DENIED = Set.of(Reason.PERMISSION_DENIED, Reason.NOT_PERMITTED,
             Reason.NOT_FOUND);
+
+    private static final int FEW_KEYS = 64;
 
     private final NamespaceTxn txn;
     private final Clock clock;
     private final long timeoutMillis;
     private final boolean rereadsSkipped;
-    /** Whether each inode was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
-    private final Map<InodeLock, Boolean> decided = new HashMap<>();
+    /** Whether each row was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
+    private final Map<Request, Boolean> decided = new HashMap<>();
     private final int maxExclusive;
     private int lockedExclusively;
     private boolean skippedChanged;
@@ -89,39 +92,39 @@ public final class StatementLocks {
         return lockedExclusively;
     }
 
-    /** Returns true if the statement has locked the inode, false if it has skipped it, and otherwise null. */
+    /** Returns true if the statement has locked the row, false if it has skipped it, and otherwise null. */
     @Nullable
-    Boolean decision(InodeLock key) {
+    Boolean decision(Request key) {
         return decided.get(key);
     }
 
     /**
-     * Locks or skips the first of some undecided inodes. All have the same mount and mode.
+     * Locks or skips the first of some undecided rows. All have the same table, mount and mode.
      *
      * @param wanted with {@link Policy#SKIP}, the number of locks after which it stops
      */
-    void decide(Execution execution, List<InodeLock> keys, Policy policy, int wanted) {
-        String mount = keys.getFirst().mount;
+    void decide(Execution execution, List<Request> keys, Policy policy, int wanted) {
+        String mount = keys.getFirst().row.mount();
         Mode mode = keys.getFirst().mode;
-        List<Long> inodes = keys.stream().map(InodeLock::inode).toList();
+        List<RowLock> rows = keys.stream().map(Request::row).toList();
         if (policy != Policy.SKIP) {
-            lockAll(execution, mount, inodes, mode, policy);
+            lockAll(execution, rows, mode, policy);
             keys.forEach(key -> decided.put(key, true));
-            dependOnPaths(execution, mount, inodes);
+            dependOnPaths(execution, mount, rows);
             return;
         }
-        List<Outcome> outcomes = txn.lockRows(new RowLockRequest(mount, inodes, mode, policy, wanted));
+        List<Outcome> outcomes = rows.getFirst().request(txn, rows, mode, policy, wanted);
         for (int i = 0; i < outcomes.size(); i++) {
             decided.put(keys.get(i), outcomes.get(i) == Outcome.LOCKED);
             skippedChanged |= outcomes.get(i) == Outcome.CHANGED;
         }
         dependOnPaths(execution, mount, IntStream.range(0, outcomes.size())
-                .filter(i -> outcomes.get(i) == Outcome.LOCKED).mapToObj(inodes::get).toList());
+                .filter(i -> outcomes.get(i) == Outcome.LOCKED).mapToObj(rows::get).toList());
     }
 
     /** Records the paths of locked inodes. Ends the attempt if a directory has moved, because the rows may no longer match. */
-    private void dependOnPaths(Execution execution, String mount, List<Long> locked) {
-        SelectedPaths.of(execution).add(mount, locked);
+    private void dependOnPaths(Execution execution, String mount, List<RowLock> locked) {
+        SelectedPaths.of(execution).add(mount, RowLock.inodes(locked));
         requireUnchangedPaths();
     }
 
@@ -139,56 +142,88 @@ public final class StatementLocks {
     }
 
     /**
-     * Locks inodes for a plain change. Only a change that has to wait needs to know whether its rows are current.
+     * Locks rows of one table and mount for a plain change. Only a change that has to wait needs to know whether its rows are current.
      *
      * @param places the inodes whose paths may have selected the rows
      */
-    void lockForWrite(Execution execution, String mount, List<Long> inodes, List<Long> places) {
+    void lockForWrite(Execution execution, String mount, List<RowLock> rows, List<Long> places) {
         SelectedPaths.of(execution).add(mount, places);
-        if (!inodes.isEmpty() && lockedExclusively + inodes.size() <= maxExclusive
-                && tryLockExclusively(execution, mount, inodes)) {
+        if (!rows.isEmpty() && lockedExclusively + rows.size() <= maxExclusive && tryLockExclusively(execution, rows)) {
             return;
         }
-        for (int done = 0; done < inodes.size();) {
-            List<Outcome> outcomes = txn.lockRows(
-                    new RowLockRequest(mount, inodes.subList(done, inodes.size()), Mode.WRITE, Policy.NOWAIT, 0));
+        for (int done = 0; done < rows.size();) {
+            List<Outcome> outcomes = rows.getFirst().request(txn, rows.subList(done, rows.size()), Mode.WRITE,
+                    Policy.NOWAIT, 0);
             done += outcomes.size();
             if (outcomes.getLast() == Outcome.BUSY) {
-                lockAll(execution, mount, inodes.subList(done - 1, inodes.size()), Mode.WRITE, Policy.WAIT);
+                lockAll(execution, rows.subList(done - 1, rows.size()), Mode.WRITE, Policy.WAIT);
                 requireUnchangedPaths();
                 return;
             }
         }
     }
 
-    /** Returns false if the user may not lock one of the inodes. The change itself may still be permitted, and checks its own rights. */
-    private boolean tryLockExclusively(Execution execution, String mount, List<Long> inodes) {
+    /** Returns false if the user may not lock one of the rows. The change itself may still be permitted, and checks its own rights. */
+    private boolean tryLockExclusively(Execution execution, List<RowLock> rows) {
         try {
-            lockAll(execution, mount, inodes, Mode.EXCLUSIVE, Policy.WAIT);
+            lockAll(execution, rows, Mode.EXCLUSIVE, Policy.WAIT);
         } catch (NamespaceException e) {
             if (!LOCK_DENIED.contains(e.reason())) {
                 throw e;
             }
             return false;
         }
-        lockedExclusively += inodes.size();
+        lockedExclusively += rows.size();
         requireUnchangedPaths();
         return true;
     }
 
-    private void lockAll(Execution execution, String mount, List<Long> inodes, Mode mode, Policy policy) {
+    /** Waits for a concurrent change of a table's definition, and holds off further ones. A statement without locks has locked the table itself. */
+    public static void lockForWriting(Execution execution, TableWriter storage, StoredTable table) {
+        if (execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks) {
+            locks.lockTable(execution, storage, table, Mode.WRITE);
+        }
+    }
+
+    /**
+     * Locks unique keys that a statement adds or removes. At READ COMMITTED a second writer of a key then waits, instead of failing at its commit. A
+     * bulk load locks no keys beyond the limit on exclusive locks.
+     */
+    public static void lockUniqueKeys(Execution execution, TableDefinition.Stored table, long space,
+            List<byte[]> keys) {
+        if (execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks
+                && (keys.size() <= FEW_KEYS || locks.lockedExclusively + keys.size() <= locks.maxExclusive)) {
+            locks.lockForWrite(execution, table.mount(),
+                    keys.stream().<RowLock>map(key -> new RowLock.Key(table, space, key)).toList(), List.of());
+        }
+    }
+
+    /** Locks a permanent table. Ends the attempt if the table has changed after the statement's version. */
+    public void lockTable(Execution execution, TableWriter storage, StoredTable table, Mode mode) {
+        long since = clock.monotonicNanos();
+        Outcome outcome = storage.lockTable(table, mode, Policy.WAIT);
+        while (outcome == Outcome.BUSY || outcome == Outcome.DEADLOCK) {
+            requireWaiting("relation \"" + table.name() + "\"", outcome, Policy.WAIT, since);
+            execution.cancellation().tickOfWait();
+            outcome = storage.lockTable(table, mode, Policy.WAIT);
+        }
+        if (outcome == Outcome.CHANGED) {
+            throw concurrentUpdate(Restart.KEEPING_LOCKS);
+        }
+    }
+
+    private void lockAll(Execution execution, List<RowLock> rows, Mode mode, Policy policy) {
         boolean changed = false;
         long since = clock.monotonicNanos();
-        for (int done = 0; done < inodes.size();) {
-            List<Outcome> outcomes = txn
-                    .lockRows(new RowLockRequest(mount, inodes.subList(done, inodes.size()), mode, policy, 0));
+        for (int done = 0; done < rows.size();) {
+            List<Outcome> outcomes = rows.getFirst().request(txn, rows.subList(done, rows.size()), mode, policy, 0);
             changed |= outcomes.contains(Outcome.CHANGED);
             Outcome last = outcomes.getLast();
             int locked = outcomes.size() - (last == Outcome.BUSY || last == Outcome.DEADLOCK ? 1 : 0);
             done += locked;
             since = locked > 0 ? clock.monotonicNanos() : since;
             if (locked < outcomes.size()) {
-                requireWaiting("inode " + inodes.get(done) + " of mount " + mount, last, policy, since);
+                requireWaiting(rows.get(done).shown(), last, policy, since);
             }
             execution.cancellation().tickOfWait();
         }

@@ -7,19 +7,20 @@ import java.util.List;
 /**
  * The action of a change on each row of its query. The first columns of the query are those in {@link #known}, then one per name in {@link #given}.
  *
- * @param table null if the target is a temporary table
- * @param temporary null if the target is a table of the namespace
+ * @param table null if the target is a temporary or permanent table
+ * @param definition null if the target is a table of the namespace
  * @param known columns of the row as it is, which identify what to change; empty for an insert
  * @param given columns that the statement sets
  * @param joined whether a join may find a row several times
  * @param conflict null without ON CONFLICT
  * @param actions those of a MERGE, whose given columns make up {@code given}. The last column of the query has the index of the row's action, or NULL.
  */
-public record Change(Verb verb, NamespaceTable table, TableDefinition temporary, List<String> known, List<String> given,
+public record Change(Verb verb, NamespaceTable table, TableDefinition definition, List<String> known,
+        List<String> given,
         boolean joined, Conflict conflict, List<Action> actions) {
-    public Change(Verb verb, NamespaceTable table, TableDefinition temporary, List<String> known, List<String> given,
+    public Change(Verb verb, NamespaceTable table, TableDefinition definition, List<String> known, List<String> given,
             boolean joined, Conflict conflict) {
-        this(verb, table, temporary, known, given, joined, conflict, List.of());
+        this(verb, table, definition, known, given, joined, conflict, List.of());
     }
 
     /**
@@ -57,8 +58,13 @@ public record Change(Verb verb, NamespaceTable table, TableDefinition temporary,
                 && !known.contains("xattrs");
     }
 
+    /** Returns whether the target is a table of the session. */
+    public boolean isTemporary() {
+        return definition != null && definition.isTemporary();
+    }
+
     public String tableName() {
-        return table == null ? temporary.name() : table.tableName();
+        return table == null ? definition.name() : table.tableName();
     }
 
     /** Returns whether a row that exists already is skipped. */

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
+import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDelete;
+import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlInsert;
 import org.apache.calcite.sql.SqlJoin;
 import org.apache.calcite.sql.SqlKind;
@@ -85,6 +87,19 @@ public final class ChangeRewriter {
         Change change = target.change(Change.Verb.DELETE, List.of(), from != null);
         return new Rewritten(rewriter.apply(found(target, change, returned, from, ((SqlDelete) body).getCondition())),
                 change, null);
+    }
+
+    /** Returns whether a statement inserts a list of VALUES that are parameters, literals and defaults. Call it before {@link #rewrite}. */
+    public static boolean insertsPlainValues(ParsedStatement.Planned parsed) {
+        return parsed.tree() instanceof SqlInsert insert && parsed.clauses().onConflict() == null
+                && insert.getSource() instanceof SqlCall values && values.getKind() == SqlKind.VALUES
+                && values.getOperandList().stream().allMatch(row -> row.getKind() == SqlKind.ROW
+                        ? ((SqlCall) row).getOperandList().stream().allMatch(ChangeRewriter::isPlainValue)
+                        : isPlainValue(row));
+    }
+
+    private static boolean isPlainValue(SqlNode value) {
+        return value instanceof SqlDynamicParam || value instanceof SqlLiteral || value.getKind() == SqlKind.DEFAULT;
     }
 
     /** Returns the statement without its WITH. */

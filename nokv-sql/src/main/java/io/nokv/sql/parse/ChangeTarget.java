@@ -30,7 +30,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
 
-/** The table that a change names: a table of the namespace, or a temporary one. */
+/** The table that a change names: a table of the namespace, or a temporary or permanent one. */
 final class ChangeTarget {
     /** Pairs of columns that set the same thing. */
     private static final List<List<String>> SYNONYMS = List.of(List.of("atime", "atime_ns"),
@@ -42,7 +42,7 @@ final class ChangeTarget {
     private final SqlIdentifier name;
     private final SqlIdentifier alias;
     private final RelationResolver relations;
-    private final @Nullable TableDefinition temporary;
+    private final @Nullable TableDefinition definition;
     private final @Nullable NamespaceTable table;
     private boolean overridesIdentity;
 
@@ -62,8 +62,8 @@ final class ChangeTarget {
             case SqlMerge merge -> merge.getAlias();
             default -> written instanceof SqlCall as ? as.operand(1) : null;
         };
-        temporary = relations.target(name);
-        table = temporary == null ? namespaceTable() : null;
+        definition = relations.target(name);
+        table = definition == null ? namespaceTable() : null;
         alias = given == null ? new SqlIdentifier(tableName(), position()) : given;
     }
 
@@ -82,15 +82,15 @@ final class ChangeTarget {
         throw SqlState.UNDEFINED_TABLE.failure("relation \"" + name + "\" does not exist", written);
     }
 
-    /** Returns null for a temporary table. */
+    /** Returns null unless it is a built-in table. */
     @Nullable
     NamespaceTable table() {
         return table;
     }
 
     @Nullable
-    TableDefinition temporary() {
-        return temporary;
+    TableDefinition definition() {
+        return definition;
     }
 
     SqlParserPos position() {
@@ -98,12 +98,14 @@ final class ChangeTarget {
     }
 
     String tableName() {
-        return temporary != null ? temporary.name() : Objects.requireNonNull(table).tableName();
+        return definition != null ? definition.name() : Objects.requireNonNull(table).tableName();
     }
 
     /** Returns the columns without the system columns. */
     List<TableColumn> columns() {
-        return temporary != null ? temporary.columns() : TableColumn.ordinary(Objects.requireNonNull(table).columns());
+        return definition != null
+                ? definition.columns()
+                : TableColumn.ordinary(Objects.requireNonNull(table).columns());
     }
 
     private boolean isOfAllMounts() {
@@ -120,8 +122,8 @@ final class ChangeTarget {
 
     /** Returns the FROM item that finds the rows. With its schema, it cannot be hidden by an item of WITH. */
     SqlNode scan() {
-        return in(temporary != null
-                ? TableDefinition.Form.NUMBERED.schema()
+        return in(definition != null
+                ? TableDefinition.Form.NUMBERED.schema(definition)
                 : isOfAllMounts() ? Catalog.ALL_MOUNTS : Catalog.SCHEMA);
     }
 
@@ -139,7 +141,7 @@ final class ChangeTarget {
         } else if (names(given).contains("xattrs")) {
             known.add("xattrs");
         }
-        return new Change(verb, table, temporary, List.copyOf(known), names(given), joined, null);
+        return new Change(verb, table, definition, List.copyOf(known), names(given), joined, null);
     }
 
     /** Returns the change of an {@link XattrPatch}. It has no known column {@code xattrs}. */
@@ -211,7 +213,7 @@ final class ChangeTarget {
     /** Applies the OVERRIDING clause of an INSERT. */
     void allow(ChangeClauses.@Nullable Overriding overriding) {
         overridesIdentity = overriding == ChangeClauses.Overriding.SYSTEM;
-        if (overriding == ChangeClauses.Overriding.USER && temporary != null && !temporary.defaults().isEmpty()) {
+        if (overriding == ChangeClauses.Overriding.USER && definition != null && !definition.defaults().isEmpty()) {
             throw SqlState.NOT_SUPPORTED
                     .failure("OVERRIDING USER VALUE is not supported; omit the identity column from the INSERT");
         }
@@ -219,7 +221,7 @@ final class ChangeTarget {
 
     /** Fails with 428C9 if a statement must leave a column to its sequence. */
     void requireAssignable(TableColumn column, boolean inserts) {
-        if (temporary != null && temporary.generatedAlways().contains(column.name())
+        if (definition != null && definition.generatedAlways().contains(column.name())
                 && !(inserts && overridesIdentity)) {
             throw SqlState.GENERATED_ALWAYS.failure("column \"" + column.name() + "\" is GENERATED ALWAYS")
                     .withHint("use DEFAULT"
@@ -255,13 +257,13 @@ final class ChangeTarget {
 
     /** Returns whether an inserted literal NULL selects the default of the column. */
     boolean nullSelectsDefault(TableColumn column) {
-        return temporary == null && table != NamespaceTable.MOUNTS
+        return definition == null && table != NamespaceTable.MOUNTS
                 && (column.name().equals("mount") || column.name().equals("scope"));
     }
 
     /** Returns the default of a column. In the namespace, NULL leaves the value to the server. */
     SqlNode defaultOf(TableColumn column, SqlParserPos position) {
-        String text = temporary != null ? temporary.defaults().get(column.name()) : switch (column.name()) {
+        String text = definition != null ? definition.defaults().get(column.name()) : switch (column.name()) {
             case "mount" -> "CURRENT_CATALOG";
             case "scope", "directory" -> Long.toString(Namespace.ROOT_INODE);
             case "after_version", "max_attempts", "retry_delay_ms", "quiet_ms" -> "0";
@@ -276,7 +278,7 @@ final class ChangeTarget {
     /** Returns the value that {@code excluded} has for a column that the INSERT omits, or null if it cannot be known before. */
     @Nullable
     SqlNode proposed(TableColumn column, List<String> given) {
-        if (temporary != null || column.name().equals("scope")) {
+        if (definition != null || column.name().equals("scope")) {
             return defaultOf(column, position());
         }
         String text = given.contains("inode") && table != NamespaceTable.XATTRS ? null : switch (column.name()) {
@@ -295,7 +297,7 @@ final class ChangeTarget {
         if (table != null) {
             keys.put(tableName() + "_pk", names(columns().subList(0, table.keyColumns())));
         } else {
-            Objects.requireNonNull(temporary).uniqueIndexes().forEach(index -> keys.put(index.name(),
+            Objects.requireNonNull(definition).uniqueIndexes().forEach(index -> keys.put(index.name(),
                     names(index.columns().stream().map(columns()::get).toList())));
         }
         return keys;

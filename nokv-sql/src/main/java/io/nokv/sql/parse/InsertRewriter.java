@@ -50,19 +50,19 @@ final class InsertRewriter {
     ChangeRewriter.Rewritten rewrite(SqlInsert insert, ChangeClauses.@Nullable OnConflict clause) {
         SqlNode source = insert.getSource();
         List<TableColumn> written = target.inserted(columnList(insert));
-        if (insert.getTargetColumnList() == null && target.temporary() != null) {
+        if (insert.getTargetColumnList() == null && target.definition() != null) {
             // As in PostgreSQL, the last columns may be omitted.
             written = written.subList(0, Math.min(written.size(), width(source)));
         }
         List<TableColumn> columns = new ArrayList<>(written);
-        TableDefinition table = target.temporary();
+        TableDefinition table = target.definition();
         if (table != null) {
             columns.addAll(table.columns().stream()
                     .filter(column -> table.defaults().containsKey(column.name()) && !columns.contains(column))
                     .toList());
         }
         Change.Conflict conflict = clause == null ? null : conflict(clause);
-        Change change = new Change(Change.Verb.INSERT, target.table(), target.temporary(), List.of(),
+        Change change = new Change(Change.Verb.INSERT, target.table(), target.definition(), List.of(),
                 ChangeTarget.names(columns), false, conflict);
         boolean updates = conflict != null && conflict.update() != null;
         boolean complete = columns.size() == written.size();
@@ -276,9 +276,9 @@ final class InsertRewriter {
         return terms.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow();
     }
 
-    /** The index of a temporary table is used only by a lateral join. */
+    /** A lateral join always uses the index of a user's table. */
     private SqlNode join(SqlNode excluded, SqlNode sameKey) {
-        boolean lateral = target.temporary() != null;
+        boolean lateral = target.definition() != null;
         SqlNode existing = lateral
                 ? SqlStdOperatorTable.AS.createCall(pos, SqlStdOperatorTable.LATERAL.createCall(pos,
                         ChangeRewriter.select(pos, List.of(SqlIdentifier.star(pos)), target.scan(), sameKey)),

@@ -87,7 +87,7 @@ final class MergeRewriter {
         items.add(TreeRewriter.cast(
                 choice(whens, when -> SqlLiteral.createExactNumeric(String.valueOf(actionOf.get(when)), pos)),
                 SqlTypeName.INTEGER, 0));
-        Change change = new Change(Change.Verb.MERGE, table, target.temporary(), List.copyOf(known),
+        Change change = new Change(Change.Verb.MERGE, table, target.definition(), List.copyOf(known),
                 actions.stream().flatMap(action -> action.change().given().stream()).toList(), false, null,
                 List.copyOf(actions));
         return new ChangeRewriter.Rewritten(rewriter.apply(ChangeRewriter.select(pos, items, join(), null)), change,
@@ -106,12 +106,12 @@ final class MergeRewriter {
 
     private void addInsert(List<When> inserts) {
         IdentityHashMap<When, List<TableColumn>> written = new IdentityHashMap<>();
-        Set<TableColumn> all = new LinkedHashSet<>(target.temporary() == null ? List.of() : target.columns());
+        Set<TableColumn> all = new LinkedHashSet<>(target.definition() == null ? List.of() : target.columns());
         for (When when : inserts) {
             List<TableColumn> columns = target.inserted(when.columns());
             int values = when.values().size();
             if (values > columns.size()
-                    || (values < columns.size() && (when.columns() != null || target.temporary() == null))) {
+                    || (values < columns.size() && (when.columns() != null || target.definition() == null))) {
                 throw SqlState.SYNTAX_ERROR.failure("the row has " + values + " values, but there are "
                         + columns.size() + " target columns", when.values());
             }
@@ -119,7 +119,7 @@ final class MergeRewriter {
             all.addAll(columns);
         }
         List<TableColumn> columns = List.copyOf(all);
-        add(new Change(Change.Verb.INSERT, target.table(), target.temporary(), List.of(), ChangeTarget.names(columns),
+        add(new Change(Change.Verb.INSERT, target.table(), target.definition(), List.of(), ChangeTarget.names(columns),
                 false, null), inserts, columns, (when, column) -> {
                     int at = Objects.requireNonNull(written.get(when)).indexOf(column);
                     return at < 0 ? target.defaultOf(column, pos) : target.insertedValue(when.values().get(at), column);
@@ -153,7 +153,7 @@ final class MergeRewriter {
 
     /** Each call returns a tree of its own. The clause's condition is evaluated only for rows of its kind. */
     private SqlNode applies(When when) {
-        SqlNode inTarget = target.column(target.temporary() == null ? "mount" : TableDefinition.ROW_NUMBER);
+        SqlNode inTarget = target.column(target.definition() == null ? "mount" : TableDefinition.ROW_NUMBER);
         SqlNode inSource = new SqlIdentifier(List.of(IN_SOURCE, IN_SOURCE), pos);
         SqlNode kind = switch (when.match()) {
             case NOT_MATCHED_BY_TARGET -> SqlStdOperatorTable.IS_NULL.createCall(pos, inTarget);

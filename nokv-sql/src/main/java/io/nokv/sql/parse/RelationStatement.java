@@ -74,7 +74,7 @@ public sealed interface RelationStatement extends ParsedStatement {
 
     /** The table from which CREATE TABLE copies its first columns, and what else it copies. */
     record Like(Name table, boolean withDefaults, boolean withIndexes, boolean withChecks, boolean withIdentity,
- boolean withComments) {}
+            boolean withComments) {}
 
     /** ALTER TABLE, or COMMENT ON a table or a column. */
     record AlterTable(Name name, boolean ifExists, List<Alteration> alterations) implements RelationStatement {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -59,7 +60,7 @@ public final class ReturningClause {
         query.setSelectList(withParameters(parsed, target, parameters + VERB, joined));
         NamespaceTable table = target.table();
         if (table == null) {
-            query.setFrom(target.in(TableDefinition.Form.CURRENT.schema()));
+            query.setFrom(target.in(TableDefinition.Form.CURRENT.schema(Objects.requireNonNull(target.definition()))));
             return new ChangeRewriter.Rewritten(new TreeRewriter(List.of()).rewrite(query), null, null);
         }
         if (table.changesAtOnce()) {

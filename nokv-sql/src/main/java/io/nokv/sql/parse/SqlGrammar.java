@@ -59,7 +59,8 @@ public final class SqlGrammar {
         this.catalog = reader(root);
     }
 
-    private SqlGrammar(SqlGrammar shared, Collection<TableDefinition> defined, List<TableDefinition.Relation> returned) {
+    private SqlGrammar(SqlGrammar shared, Collection<TableDefinition> defined,
+            List<TableDefinition.Relation> returned) {
         this.types = shared.types;
         this.catalog = reader(Catalog.with(shared.catalog.getRootSchema(), defined, returned));
     }

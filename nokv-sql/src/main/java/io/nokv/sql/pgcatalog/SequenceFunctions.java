@@ -67,7 +67,8 @@ public final class SequenceFunctions {
         SequenceDefinition sequence = found == null || position < 0 ? null : found.fields().get(position).sequence();
         return found == null || sequence == null
                 ? null
-                : (found.isTemporary() ? TableDefinition.TEMP_SCHEMA : "nokv") + "." + Identifiers.quote(sequence.name());
+                : (found.isTemporary() ? TableDefinition.TEMP_SCHEMA : "nokv") + "."
+                        + Identifiers.quote(sequence.name());
     }
 
     private static Sequence sequence(CatalogSnapshot catalog, String written) {

@@ -61,7 +61,8 @@ record StoredSequence(Execution execution, StoredTable table, long counter, Sequ
     /** Nodes reserve values in blocks, and only a new definition makes all of them discard theirs. */
     @Override
     public void set(long value, boolean isCalled) {
-        throw SqlState.NOT_SUPPORTED.failure("setval cannot change sequence \"" + definition.name() + "\" of a permanent table")
+        throw SqlState.NOT_SUPPORTED
+                .failure("setval cannot change sequence \"" + definition.name() + "\" of a permanent table")
                 .withHint("use ALTER TABLE ... ALTER COLUMN ... RESTART WITH n");
     }
 }

@@ -13,7 +13,8 @@ import org.apache.calcite.sql.SqlKind;
 
 /** Tells plans that are over after some microseconds whatever the parameters are. What is not known to be so is not. */
 final class Briefness {
-    private static final Set<String> OPERATORS = Set.of("Get", "Project", "Filter", "Limit", "Values", "Empty");
+    private static final Set<String> OPERATORS = Set.of("Get", "TableLookup", "Project", "Filter", "Limit", "Values",
+            "Empty");
     private static final int MOST_VALUES = 16;
 
     /** Their time does not grow with their arguments, or hardly. */

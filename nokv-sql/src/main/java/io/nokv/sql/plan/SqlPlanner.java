@@ -22,6 +22,7 @@ import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ChangeRewriter;
+import io.nokv.sql.parse.CheckClauses;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.GivenRows;
@@ -264,22 +265,25 @@ public final class SqlPlanner {
         }
 
         private Part part(ParsedStatement.Planned parsed, @Nullable String name) {
+            boolean isPlainInsert = ChangeRewriter.insertsPlainValues(parsed);
             ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations, declared);
             Converted rows = planned(rewritten);
             Operator query = rows.plan.operator();
             Change change = rewritten.change();
             if (change == null) {
                 List<Column> columns = columns(rows, parsed.tree());
-                return new Part(name, new ChangePart(null, ResultColumns.conform(query, columns, rows.type), null, true,
-                        null), rows, columns);
+                return new Part(name, new ChangePart(null, ResultColumns.conform(query, columns, rows.type)), rows,
+                        columns);
             }
             if (!Changes.isTransactional(change) && (name != null || !parsed.changesInWith().isEmpty())) {
                 throw SqlState.NOT_SUPPORTED.failure("changes to table " + change.tableName()
                         + " take effect immediately and cannot be combined with a change in WITH")
                         .withHint("use a statement of their own");
             }
+            Operator checks = checks(change);
             if (parsed.returning() == null) {
-                return new Part(name, new ChangePart(change, query, null, name == null, null), rows, List.of());
+                return new Part(name, new ChangePart(change, query, null, checks,
+                        isPlainInsert && change.table() == null, name == null, null), rows, List.of());
             }
             int count = parsed.parameters().length();
             List<Column.Type> joined = rows.type == null
@@ -292,12 +296,24 @@ public final class SqlPlanner {
                     .mapToObj(i -> i < parameters.size() ? parameters.get(i) : Column.Type.NULL).toList();
             List<Column> columns = columns(row, parsed.returning());
             return new Part(name, name == null
-                    ? new ChangePart(change, query, ResultColumns.conform(row.plan.operator(), columns, row.type), true,
-                            null)
-                    : new ChangePart(change, query, row.plan.operator(), false,
+                    ? new ChangePart(change, query, ResultColumns.conform(row.plan.operator(), columns, row.type),
+                            checks, false, true, null)
+                    : new ChangePart(change, query, row.plan.operator(), checks, false, false,
                             TableDefinition.Relation.returned(name.toLowerCase(Locale.ROOT),
                                     RelOptUtil.getFieldTypeList(row.type))),
                     rows, columns);
+        }
+
+        /** Plans the CHECK constraints of the rows that a change writes. Returns null if there are none. */
+        private @Nullable Operator checks(Change change) {
+            if (change.definition() == null || change.definition().checks().isEmpty()
+                    || change.verb() == Change.Verb.DELETE) {
+                return null;
+            }
+            List<Column.Type> ofStatement = parameters;
+            Operator checks = convert(CheckClauses.query(change.definition(), relations), List.of()).plan.operator();
+            parameters = ofStatement;
+            return checks;
         }
 
         /** As in PostgreSQL, a change runs before its first reader. The others run after the main statement, the last one first. */
@@ -410,7 +426,7 @@ public final class SqlPlanner {
                 usesPaths |= PathUse.in(validated, rewritten.change());
             }
             cheap &= CheapExpressions.in(converted.rel);
-            MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().temporary() != null
+            MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().definition() != null
                     ? MountScope.apply(converted.rel, null, null, grammar.catalog())
                     : MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(), grammar.catalog());
             RelRoot root = converted.withRel(withQueries.share(scoped.rel(), plain));

@@ -12,7 +12,9 @@ import io.nokv.sql.session.Session;
 import io.nokv.sql.session.Transaction;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /** The sender of the results of portals, for simple and extended queries alike. It writes their rows; the caller writes the message that ends them. */
 final class PortalRunner {
@@ -145,19 +147,22 @@ final class PortalRunner {
     }
 
     private long change(DirectChange change) {
-        return transaction.insert(change, List.of(List.of()));
+        return transaction.insert(change, List.of(List.of()), false);
     }
 
     private CopyReceiver tableRows(CopyStatement statement) {
         SqlCatalog catalog = session.catalog();
         PreparedSql prepared = session.prepare(CopyIn.insert(statement, catalog));
         transaction.requireWritable("COPY FROM");
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        ToLongFunction<List<List<Object>>> insert = batch -> transaction.insert(prepared, batch,
+                hasBegun.getAndSet(true));
         return CopyRecords.matches(statement.options())
                 ? new CopyRecords(statement.options(), CopyIn.columns(statement, catalog), prepared.parameters(),
                         session.executor().isAdministrator(), session.executor().scratch(),
-                        batch -> transaction.insert(prepared, batch))
+                        insert)
                 : new CopyIn(statement, catalog, prepared, StatementParser.MAX_BYTES,
-                        batch -> transaction.insert(prepared, batch));
+                        insert);
     }
 
     private Outcome copyOut(CopyStatement statement, Portal portal, boolean last) {

@@ -55,9 +55,10 @@ public final class StatementRelations implements RelationResolver {
             "pg_cancel_backend", "pg_terminate_backend", "compare_source", "drop_source", "wait_for_source");
 
     /** The functions that read the namespace or the catalogs. */
-    private static final Pattern PRIVILEGED_READS = Pattern.compile("path_of|inode_of|version_of|snapshot_expiry|currval"
-            + "|pg_(?!size_pretty$|size_bytes$|typeof$).*|has_.*_privilege|to_reg.*|.*_description"
-            + "|nokv_(content|inode|mount|path|version).*");
+    private static final Pattern PRIVILEGED_READS = Pattern
+            .compile("path_of|inode_of|version_of|snapshot_expiry|currval"
+                    + "|pg_(?!size_pretty$|size_bytes$|typeof$).*|has_.*_privilege|to_reg.*|.*_description"
+                    + "|nokv_(content|inode|mount|path|version).*");
 
     private final TempDefinitions temporary;
     private final StoredRelations stored;
@@ -368,7 +369,8 @@ public final class StatementRelations implements RelationResolver {
         // A * in the query does not pass on the columns that were added to a table later.
         List<String> columns = view.columns().stream().map(Column::label).toList();
         return TableSamples.select(
-                columns.stream().<SqlNode>map(column -> new SqlIdentifier(List.of(view.name(), column), position)).toList(),
+                columns.stream().<SqlNode>map(column -> new SqlIdentifier(List.of(view.name(), column), position))
+                        .toList(),
                 as(query, view.name(), columns), null);
     }
 

@@ -245,9 +245,16 @@ public final class Transaction {
         return Objects.requireNonNull(portal.statement.prepared()).locksRows();
     }
 
-    /** Inserts a batch of rows for COPY, and returns their number. */
-    public long insert(PreparedSql insert, List<List<Object>> rows) {
+    /**
+     * Inserts a batch of rows for COPY, and returns their number.
+     *
+     * @param continues whether the COPY has inserted earlier batches
+     */
+    public long insert(PreparedSql insert, List<List<Object>> rows, boolean continues) {
         requireWritable("COPY FROM");
+        if (continues) {
+            executor.continueBatch();
+        }
         long id = executions.newId();
         executions.started(id, insert);
         return Arrays.stream(executeBatch(insert, rows, id, 0)).sum();

@@ -36,7 +36,7 @@ final class RelationStatementParser {
     boolean applies() {
         if (!in.is("CREATE") && !in.is("DROP")) {
             return in.isAhead("ALTER", "TABLE") || in.is("TRUNCATE") || in.is("ANALYZE") || in.is("ANALYSE")
- || in.isAhead("COMMENT", "ON", "TABLE") || in.isAhead("COMMENT", "ON", "COLUMN");
+                    || in.isAhead("COMMENT", "ON", "TABLE") || in.isAhead("COMMENT", "ON", "COLUMN");
         }
         int at = 1;
         while (in.is("CREATE") && at <= MODIFIERS.size() && MODIFIERS.contains(in.peek(at).key())) {
@@ -217,7 +217,9 @@ final class RelationStatementParser {
 
     private RelationStatement view(boolean orReplace) {
         String name = lower(newName());
-        List<String> columns = in.is("(") ? tables.names().stream().map(RelationStatementParser::lower).toList() : List.of();
+        List<String> columns = in.is("(")
+                ? tables.names().stream().map(RelationStatementParser::lower).toList()
+                : List.of();
         if (in.accept("WITH")) {
             in.expect("(", "SECURITY_INVOKER");
             if (in.accept("=") && !in.accept("TRUE") && !in.accept("ON")) {

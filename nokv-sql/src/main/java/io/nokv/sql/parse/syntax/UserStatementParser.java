@@ -223,7 +223,8 @@ final class UserStatementParser {
             } else {
                 throw SqlState.NOT_SUPPORTED
                         .failure("unsupported privilege")
-                        .withHint("use SELECT, ALL, or INSERT, UPDATE and DELETE together; grant CREATE in a statement of its own");
+                        .withHint(
+                                "use SELECT, ALL, or INSERT, UPDATE and DELETE together; grant CREATE in a statement of its own");
             }
         }
         return named;

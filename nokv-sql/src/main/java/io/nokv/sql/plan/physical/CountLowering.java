@@ -87,6 +87,7 @@ final class CountLowering {
         boolean[] all = new boolean[group.length];
         Arrays.fill(all, true);
         Counts counts = switch (query.leaf()) {
+            case LeafQuery.UserTableLeaf _ -> null;
             case LeafQuery.TableLeaf leaf when leaf.table() == NamespaceTable.FILES ->
                 byDirectory ? null : files(leaf, bytes);
             case LeafQuery.TableLeaf leaf -> table(leaf, bytes, byDirectory);

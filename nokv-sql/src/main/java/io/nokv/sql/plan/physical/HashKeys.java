@@ -1,14 +1,19 @@
 package io.nokv.sql.plan.physical;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.join.HashJoin;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.plan.rel.ExprText;
+import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.core.Join;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
@@ -43,6 +48,26 @@ final class HashKeys {
             keys.computed = keys.take(HashKeys::hashAlike);
         }
         return keys;
+    }
+
+    /** Returns the conditions of a join. USING casts both sides of a text column to their common type, which would hide the columns from every key. */
+    static List<RexNode> conditionsOf(Join join) {
+        List<RexNode> conditions = RelOptUtil.conjunctions(join.getCondition());
+        conditions.replaceAll(condition -> condition instanceof RexCall call && call.isA(SqlKind.EQUALS)
+                ? call.clone(call.getType(), call.getOperands().stream().map(HashKeys::withoutWidening).toList())
+                : condition);
+        return conditions;
+    }
+
+    private static RexNode withoutWidening(RexNode node) {
+        return node instanceof RexCall cast && cast.isA(SqlKind.CAST)
+                && cast.getType().getSqlTypeName() == SqlTypeName.VARCHAR
+                && cast.getType().getPrecision() == RelDataType.PRECISION_NOT_SPECIFIED
+                && cast.getOperands().getFirst() instanceof RexInputRef column
+                && column.getType().getSqlTypeName() == SqlTypeName.VARCHAR
+                && Set.of(Column.Type.VARCHAR, Column.Type.TEXT).contains(NamedType.idOf(column.getType()))
+                        ? column
+                        : node;
     }
 
     private static boolean hashAlike(RexNode a, RexNode b) {

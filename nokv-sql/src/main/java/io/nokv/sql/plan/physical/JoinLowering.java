@@ -4,6 +4,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.join.HashJoin;
+import io.nokv.sql.exec.join.JoinChoice;
 import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.exec.join.LookupJoin;
 import io.nokv.sql.exec.join.NestedJoin;
@@ -13,6 +14,7 @@ import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.plan.condition.KeyAccess;
 import io.nokv.sql.plan.condition.KeyAccessBuilder;
+import io.nokv.sql.plan.condition.TableAccess;
 import io.nokv.sql.plan.condition.TableConditions;
 import io.nokv.sql.plan.condition.WalkAccess;
 import io.nokv.sql.plan.rel.ExprText;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
@@ -49,6 +52,9 @@ final class JoinLowering {
     /** What one lookup or one scan of a prefix costs, in rows read. */
     private static final double LOOKUP_COST = 3;
     private static final double PREFIX_COST = 20;
+
+    /** An estimate up to this one follows from a key, and not from an assumed table size. */
+    private static final double MAX_CERTAIN_ROWS = 2;
 
     private final Lowering lowering;
     /** The fields of the join that it, or anybody above, looks at; null: all. */
@@ -82,7 +88,7 @@ final class JoinLowering {
     private PlanNode outer(LogicalJoin join, JoinKind kind) {
         PlanNode left = input(join.getLeft(), 0);
         PlanNode right = input(join.getRight(), left.fields());
-        List<RexNode> conditions = RelOptUtil.conjunctions(join.getCondition());
+        List<RexNode> conditions = HashKeys.conditionsOf(join);
         Choice straight = choose(left, join.getRight(), right, kind, conditions);
         Choice turned = kind == JoinKind.SEMI && !lowering.isPlain() ? turned(join.getLeft(), right, conditions) : null;
         return turned != null && turned.cost < straight.cost ? turned.node : straight.node;
@@ -101,8 +107,9 @@ final class JoinLowering {
                 return null;
             }
         }
-        LeafQuery query = lowering.leaves().queryOf(left);
-        if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf) || leftKeys.isEmpty()) {
+        LeafQuery table = LeafQuery.ofUserTable(left);
+        LeafQuery query = table != null ? table : lowering.leaves().queryOf(left);
+        if (query == null || query.leaf() instanceof LeafQuery.FunctionLeaf || leftKeys.isEmpty()) {
             return null;
         }
         int[] group = ints(rightKeys);
@@ -124,7 +131,9 @@ final class JoinLowering {
             equal.add(rex.makeCall(SqlStdOperatorTable.EQUALS, RexInputRef.of(i, keys.type()), new RexInputRef(
                     group.length + leftKeys.get(i), left.getRowType().getFieldList().get(leftKeys.get(i)).getType())));
         }
-        Choice lookup = lookup(keys, query, leaf, JoinKind.INNER, equal);
+        Choice lookup = query.leaf() instanceof LeafQuery.TableLeaf leaf
+                ? lookup(keys, query, leaf, JoinKind.INNER, equal)
+                : byIndex(keys, query, JoinKind.INNER, equal);
         if (lookup == null) {
             return null;
         }
@@ -137,7 +146,7 @@ final class JoinLowering {
         int leftFields = join.getLeft().getRowType().getFieldCount();
         int rightFields = join.getRight().getRowType().getFieldCount();
         List<RexNode> conditions = new ArrayList<>();
-        for (RexNode condition : RelOptUtil.conjunctions(join.getCondition())) {
+        for (RexNode condition : HashKeys.conditionsOf(join)) {
             conditions.add(shift(condition, i -> i < leftFields ? i + rightFields : i - leftFields));
         }
         PlanNode left = input(join.getRight(), leftFields);
@@ -184,7 +193,10 @@ final class JoinLowering {
                 }
             }
             int offset = current.fields();
-            current = bestStep.node;
+            current = open.size() == inputs.size() - 1
+                    ? bySize(inputs.get(first).rel, current, inputs.get(bestStep.input).rel, alone.get(bestStep.input),
+                            bestStep)
+                    : bestStep.node;
             place(position, inputs.get(bestStep.input), offset);
             open.remove((Integer) bestStep.input);
             conditions.removeAll(bestStep.used);
@@ -202,7 +214,7 @@ final class JoinLowering {
         if (rel instanceof LogicalJoin join && join.getJoinType() == JoinRelType.INNER) {
             flatten(join.getLeft(), offset, inputs, conditions);
             flatten(join.getRight(), offset + join.getLeft().getRowType().getFieldCount(), inputs, conditions);
-            for (RexNode condition : RelOptUtil.conjunctions(join.getCondition())) {
+            for (RexNode condition : HashKeys.conditionsOf(join)) {
                 conditions.add(shift(condition, i -> i + offset));
             }
             return;
@@ -210,7 +222,7 @@ final class JoinLowering {
         inputs.add(new Input(rel, offset));
     }
 
-    private record Step(int input, PlanNode node, double cost, List<RexNode> used) {}
+    private record Step(int input, PlanNode node, double cost, List<RexNode> used, List<RexNode> conditions) {}
 
     private Step step(PlanNode current, int[] position, Input input, PlanNode alone, int index,
             List<RexNode> conditions) {
@@ -229,7 +241,67 @@ final class JoinLowering {
         }
         Choice choice = choose(current, input.rel, alone, JoinKind.INNER, here);
         boolean connected = !here.isEmpty();
-        return new Step(index, choice.node, connected ? choice.cost : 1e18 + choice.cost, used);
+        return new Step(index, choice.node, connected ? choice.cost : 1e18 + choice.cost, used, here);
+    }
+
+    /** Returns the first step of an inner join. If it joins a permanent table, each execution chooses the side that drives it. */
+    private PlanNode bySize(RelNode leftRel, PlanNode left, RelNode rightRel, PlanNode right, Step step) {
+        if (left.rows() <= MAX_CERTAIN_ROWS || left.ordering().requested()) {
+            return step.node;
+        }
+        int leftWidth = left.fields();
+        int rightWidth = right.fields();
+        List<RexNode> swapped = step.conditions.stream()
+                .map(condition -> shift(condition, i -> i < leftWidth ? i + rightWidth : i - leftWidth)).toList();
+        int[] source = IntStream.range(0, leftWidth + rightWidth)
+                .map(i -> i < leftWidth ? i + rightWidth : i - leftWidth).toArray();
+        Side first = new Side(leftRel, left, step.conditions, node -> node);
+        Side second = new Side(rightRel, right, swapped, node -> fields(node, source, step.node.type()));
+        PlanNode choice = bySize(first, second);
+        choice = choice == null ? bySize(second, first) : choice;
+        return choice == null ? step.node : choice;
+    }
+
+    /**
+     * One input of an inner join.
+     *
+     * @param conditions those of the join, if this input is its left side
+     * @param restore puts the fields of such a join into their original order
+     */
+    private record Side(RelNode rel, PlanNode alone, List<RexNode> conditions, UnaryOperator<PlanNode> restore) {}
+
+    /** Returns null unless {@code table} is a permanent table whose rows can look up those of {@code other}. */
+    private PlanNode bySize(Side table, Side other) {
+        LeafQuery ofTable = LeafQuery.ofUserTable(table.rel);
+        Choice fromTable = JoinSizes.isPermanent(ofTable) ? lookup(table, other) : null;
+        Operator extent = fromTable == null ? null : JoinSizes.extent(other.rel, lowering.leaves());
+        HashKeys keys = HashKeys.of(table.conditions, table.alone.fields(), false);
+        if (extent == null || keys.isEmpty()) {
+            return null;
+        }
+        Choice fromOther = lookup(other, table);
+        List<PlanNode> plans = new ArrayList<>(List.of(table.restore.apply(fromTable.node),
+                table.restore.apply(hash(table.alone, other.alone, JoinKind.INNER, keys, null).node)));
+        if (fromOther != null) {
+            plans.add(1, other.restore.apply(fromOther.node));
+        }
+        return new PlanNode("JoinChoice", "by the number of rows", plans, plans.getFirst().type(),
+                plans.getFirst().rows(), RowOrdering.NONE,
+                new JoinChoice(new TableLowering(ofTable, false).extent(), extent, plans.getFirst().operator(),
+                        fromOther == null ? null : plans.get(1).operator(), plans.getLast().operator()));
+    }
+
+    /** Returns the inner join in which each row of one side looks up the other, or null if that has no key for it. */
+    private Choice lookup(Side from, Side to) {
+        if (!from.conditions.stream().allMatch(RexUtil::isDeterministic)) {
+            return null;
+        }
+        LeafQuery query = lowering.leaves().queryOf(to.rel);
+        if (query != null && query.leaf() instanceof LeafQuery.TableLeaf leaf) {
+            return lookup(from.alone, query, leaf, JoinKind.INNER, from.conditions);
+        }
+        LeafQuery table = LeafQuery.ofUserTable(to.rel);
+        return table == null ? null : byIndex(from.alone, table, JoinKind.INNER, from.conditions);
     }
 
     // ---- one join ---------------------------------------------------------------------------------------------
@@ -239,14 +311,46 @@ final class JoinLowering {
     private Choice choose(PlanNode left, RelNode right, PlanNode alone, JoinKind kind,
             List<RexNode> conditions) {
         HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
-        LeafQuery query = kind == JoinKind.FULL || lowering.isPlain()
-                || !conditions.stream().allMatch(RexUtil::isDeterministic) ? null : lowering.leaves().queryOf(right);
+        boolean mayLookUp = kind != JoinKind.FULL && !lowering.isPlain()
+                && conditions.stream().allMatch(RexUtil::isDeterministic);
+        LeafQuery table = mayLookUp ? LeafQuery.ofUserTable(right) : null;
+        if (table != null) {
+            Choice lookup = byIndex(left, table, kind, conditions);
+            Choice hash = hash(left, alone, kind, keys, lookup == null ? null : byHashKeys(left, table, keys));
+            return lookup != null && lookup.cost < hash.cost ? lookup : hash;
+        }
+        LeafQuery query = mayLookUp ? lowering.leaves().queryOf(right) : null;
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf)) {
             return hash(left, alone, kind, keys, null);
         }
         Choice lookup = lookup(left, query, leaf, kind, conditions);
         Choice hash = hash(left, alone, kind, keys, lookup == null ? null : byHashKeys(left, query, leaf, keys));
         return lookup != null && lookup.cost < hash.cost ? lookup : hash;
+    }
+
+    /** Returns a join that looks up each left row in an index of a temporary or permanent table, or null if no index has an equal column. */
+    private Choice byIndex(PlanNode left, LeafQuery table, JoinKind kind, List<RexNode> conditions) {
+        // The slot is taken only if there is such an index.
+        TableAccess access = new TableLowering(withOuter(left, table, conditions, 0), false).access();
+        TableAccess own = new TableLowering(table, false).access();
+        if (own.isSingleRow() || (access.points() <= own.points() && !access.isSingleRow())) {
+            return null;
+        }
+        PlanNode node = byPrefix(left, table, kind, conditions);
+        return new Choice(node, left.rows() * Math.max(LOOKUP_COST, access.rows()));
+    }
+
+    /** Returns the lookups in a temporary or permanent table, or null unless an index has all keys. */
+    private HashLookup byHashKeys(PlanNode left, LeafQuery table, HashKeys keys) {
+        LeafQuery probe = withOuter(left, table, keys.ofColumns(), 0);
+        TableAccess access = new TableLowering(probe, false).access();
+        if (keys.ofColumns().isEmpty() || !access.used()
+                .containsAll(probe.conditions().subList(table.conditions().size(), probe.conditions().size()))) {
+            return null;
+        }
+        int slot = lowering.newJoinSlot();
+        return new HashLookup(new HashJoin.Lookup(inner(left, table, keys.ofColumns(), slot).operator(), slot),
+                " or using " + access.index().name());
     }
 
     /** What a hash join can turn to when it runs, and its access for EXPLAIN. */
@@ -260,7 +364,7 @@ final class JoinLowering {
             return null;
         }
         int slot = lowering.newJoinSlot();
-        return new HashLookup(new HashJoin.Lookup(inner(left, query, leaf, keys.ofColumns(), slot).operator(), slot),
+        return new HashLookup(new HashJoin.Lookup(inner(left, query, keys.ofColumns(), slot).operator(), slot),
                 " or key[" + access.text() + "]");
     }
 
@@ -301,7 +405,7 @@ final class JoinLowering {
         double cost = left.rows() * (wholeKey ? LOOKUP_COST : PREFIX_COST + access.rows());
         PlanNode node = wholeKey
                 ? byKey(left, query, leaf, kind, access, text(left, leaf))
-                : byPrefix(left, query, leaf, kind, conditions);
+                : byPrefix(left, query, kind, conditions);
         double rows = kind.showsRight() ? left.rows() * fanOut : left.rows();
         return new Choice(new PlanNode(node.name(), node.detail(), node.inputs(), node.type(), Math.max(1, rows),
                 left.ordering(), node.operator()), cost);
@@ -315,7 +419,7 @@ final class JoinLowering {
                 .filter(each -> RelOptUtil.InputFinder.bits(each).nextSetBit(0) < width)
                 .map(each -> intoLeaf(each, width, query)).toList();
         return WalkAccess.of(TableConditions.analyze(leaf.rowType(), ofLeft, width), true).isNarrow()
-                ? new Choice(byPrefix(left, query, leaf, kind, conditions), left.rows() * PREFIX_COST)
+                ? new Choice(byPrefix(left, query, kind, conditions), left.rows() * PREFIX_COST)
                 : null;
     }
 
@@ -409,18 +513,23 @@ final class JoinLowering {
     }
 
     /** The right side is opened per left row, with the left fields as an outer row. */
-    private PlanNode byPrefix(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind,
+    private PlanNode byPrefix(PlanNode left, LeafQuery query, JoinKind kind,
             List<RexNode> conditions) {
         int slot = lowering.newJoinSlot();
-        PlanNode inner = inner(left, query, leaf, conditions, slot);
+        PlanNode inner = inner(left, query, conditions, slot);
         NestedJoin join = new NestedJoin(left.operator(), inner.operator(), slot, inner.fields(), kind, null);
         return new PlanNode("IndexJoin", kind.name().toLowerCase(java.util.Locale.ROOT), List.of(left, inner),
                 concat(left.type(), inner.type(), kind), left.rows(), left.ordering(), join);
     }
 
     /** The right rows that meet {@code conditions} with the left row in {@code slot}. */
-    private PlanNode inner(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, List<RexNode> conditions,
-            int slot) {
+    private PlanNode inner(PlanNode left, LeafQuery query, List<RexNode> conditions, int slot) {
+        return lowering.leaves().lowerInner(withOuter(left, query, conditions, slot));
+    }
+
+    /** Returns the query with the conditions of a join added, in which the left fields are those of the outer row in {@code slot}. */
+    private static LeafQuery withOuter(PlanNode left, LeafQuery query, List<RexNode> conditions, int slot) {
+        LeafQuery.Leaf leaf = query.leaf();
         int width = left.fields();
         List<RexNode> own = new ArrayList<>(query.conditions());
         for (RexNode condition : conditions) {
@@ -434,7 +543,7 @@ final class JoinLowering {
                 }
             }));
         }
-        return lowering.leaves().lowerInner(new LeafQuery(leaf, own, query.projects(), query.needed(), query.type()));
+        return new LeafQuery(leaf, own, query.projects(), query.needed(), query.type());
     }
 
     /** @param lookup null: none */

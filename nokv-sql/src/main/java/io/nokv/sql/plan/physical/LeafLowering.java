@@ -87,6 +87,7 @@ final class LeafLowering {
     private PlanNode lower(LeafQuery query, TableConditions conditions, boolean inAnyOrder) {
         return switch (query.leaf()) {
             case LeafQuery.TableLeaf leaf -> table(query, leaf.table(), conditions, inAnyOrder);
+            case LeafQuery.UserTableLeaf _ -> new TableLowering(query, plain).plan();
             case LeafQuery.FunctionLeaf leaf when leaf.function() == TableFunction.SUBTREE ->
                 new TreeLowering(query, conditions, types, plain).subtree(leaf);
             case LeafQuery.FunctionLeaf leaf -> function(query, leaf, conditions);

@@ -61,6 +61,7 @@ import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rel.logical.LogicalUnion;
 import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rel.logical.LogicalWindow;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
@@ -181,6 +182,12 @@ public final class Lowering implements SubPlan.Planner {
 
     /** Lowers the input of a locking clause, which probably stops after {@code fetch} rows. */
     PlanNode lowerCandidates(RelNode rel, RexNode fetch) {
+        if (rel instanceof LogicalSort sort && fetch != null) {
+            PlanNode sorted = sortedTable(sort, true);
+            if (sorted != null) {
+                return sorted;
+            }
+        }
         LeafQuery leaf = leaves.queryOf(rel);
         if (leaf != null && fetch != null && !TreeLowering.attributeEqualities(leaves.conditionsOf(leaf)).isEmpty()) {
             // A claim streams the attribute's index, however many items are waiting.
@@ -195,10 +202,17 @@ public final class Lowering implements SubPlan.Planner {
         if (leaf != null) {
             return leaves.lower(needed == null ? leaf : leaf.needing(needed));
         }
+        LeafQuery ofUser = LeafQuery.ofUserTable(rel);
+        if (ofUser != null) {
+            return new TableLowering(needed == null ? ofUser : ofUser.needing(needed), plain).plan();
+        }
         return switch (rel) {
             case LogicalProject project -> project(project);
             case LogicalFilter filter -> filter(filter, plain ? null : needed);
-            case LogicalSort sort -> sort(sort, lower(sort.getInput()));
+            case LogicalSort sort -> {
+                PlanNode sorted = sortedTable(sort, sort.fetch != null);
+                yield sorted != null ? sorted : sort(sort, lower(sort.getInput()));
+            }
             case LogicalAggregate aggregate -> aggregate(aggregate);
             case LogicalJoin join -> new JoinLowering(this).lower(join, plain ? null : needed);
             case Lateral lateral -> lateral(lateral, needed);
@@ -215,7 +229,7 @@ public final class Lowering implements SubPlan.Planner {
             case VolatileColumns columns -> BarrierLowering.lower(this, columns, needed);
             case WithQuery with -> BarrierLowering.lower(this, with, needed);
             case WithScope scope -> BarrierLowering.lower(this, scope, needed);
-            case TableScan scan when TempLowering.applies(scan) -> TempLowering.lower(scan, List.of(), needed);
+
             case RepeatUnion recursion -> recursion(recursion);
             case TableSpool spool -> lower(spool.getInput());
             case TableScan scan when scan.getTable().unwrap(SystemTable.class) instanceof SystemTable table ->
@@ -243,8 +257,11 @@ public final class Lowering implements SubPlan.Planner {
     }
 
     private PlanNode project(LogicalProject project) {
-        PlanNode input = lower(project.getInput(), RelOptUtil.InputFinder.bits(project.getProjects(), null));
-        List<RexNode> projects = project.getProjects();
+        return project(lower(project.getInput(), RelOptUtil.InputFinder.bits(project.getProjects(), null)),
+                project.getProjects(), project.getRowType());
+    }
+
+    static PlanNode project(PlanNode input, List<RexNode> projects, RelDataType type) {
         int[] source = new int[projects.size()];
         boolean plain = true;
         boolean identity = projects.size() == input.fields();
@@ -254,14 +271,14 @@ public final class Lowering implements SubPlan.Planner {
             identity &= source[i] == i;
         }
         if (identity) {
-            return new PlanNode(input.name(), input.detail(), input.inputs(), project.getRowType(), input.rows(),
+            return new PlanNode(input.name(), input.detail(), input.inputs(), type, input.rows(),
                     input.ordering(), input.operator());
         }
         Operator operator = plain
                 ? RowOperators.fields(input.operator(), source)
-                : RowOperators.project(input.operator(), compiler().compileAll(projects));
+                : RowOperators.project(input.operator(), ExprCompiler.plain().compileAll(projects));
         return new PlanNode("Project", ExprText.of(input.type().getFieldNames()).all(projects, ", "), List.of(input),
-                project.getRowType(), input.rows(), input.ordering().project(source), operator);
+                type, input.rows(), input.ordering().project(source), operator);
     }
 
     private PlanNode filter(LogicalFilter filter, ImmutableBitSet needed) {
@@ -269,13 +286,16 @@ public final class Lowering implements SubPlan.Planner {
             minRows.put(aggregate, AggregateLowering.minRows(aggregate, filter.getCondition()));
         }
         ImmutableBitSet read = needed == null ? null : needed.union(RelOptUtil.InputFinder.bits(filter.getCondition()));
-        PlanNode input = !plain && filter.getInput() instanceof TableScan scan && TempLowering.applies(scan)
-                ? TempLowering.lower(scan, RelOptUtil.conjunctions(filter.getCondition()), read)
-                : lower(filter.getInput(), read);
+        PlanNode input = lower(filter.getInput(), read);
         minRows.remove(filter.getInput());
-        return new PlanNode("Filter", ExprText.of(input.type().getFieldNames()).of(filter.getCondition()),
-                List.of(input), input.type(), Math.max(1, input.rows() / 4), input.ordering(),
-                RowOperators.filter(input.operator(), compiler().compile(filter.getCondition())));
+        return filter(input, ExprText.of(input.type().getFieldNames()).of(filter.getCondition()),
+                compiler().compile(filter.getCondition()));
+    }
+
+    static PlanNode filter(PlanNode input, String shown, Expr condition) {
+        return new PlanNode("Filter", shown, List.of(input), input.type(), Math.max(1, input.rows() / 4),
+                input.ordering(),
+                RowOperators.filter(input.operator(), condition));
     }
 
     static RowOrder order(RelCollation collation) {
@@ -292,7 +312,22 @@ public final class Lowering implements SubPlan.Planner {
         return new RowOrder(keys);
     }
 
+    /** Returns the plan of a sort of a temporary or permanent table, which may read an index in order. Returns null for other inputs. */
+    private PlanNode sortedTable(LogicalSort sort, boolean isLimited) {
+        LeafQuery query = LeafQuery.ofUserTable(sort.getInput());
+        if (query == null || sort.fetch instanceof SortedChoice || sort.getCollation().getKeys().isEmpty()) {
+            return null;
+        }
+        TableLowering table = new TableLowering(query, plain, order(sort.getCollation()), isLimited);
+        return sort(sort, table.plan(), table.isOrdered());
+    }
+
     PlanNode sort(LogicalSort sort, PlanNode input) {
+        return sort(sort, input, false);
+    }
+
+    /** @param isOrdered whether the input has the order of the sort, even if its ordering cannot express that */
+    private PlanNode sort(LogicalSort sort, PlanNode input, boolean isOrdered) {
         if (sort.fetch instanceof SortedChoice choice) {
             return chosen(sort, choice, input);
         }
@@ -308,7 +343,7 @@ public final class Lowering implements SubPlan.Planner {
                         ? input.operator()
                         : RegionScan.firstRows(input.operator(), input.ordering().satisfies(order) ? null : order,
                                 offset, fetch, shown(order, input) + limits);
-        if (input.ordering().satisfies(order)) {
+        if (isOrdered || input.ordering().satisfies(order)) {
             RowOrdering ordering = order.keys().isEmpty() ? input.ordering() : input.ordering().asRequested();
             return offset == null && fetch == null
                     ? new PlanNode(input.name(), input.detail(), input.inputs(), input.type(), rows, ordering,

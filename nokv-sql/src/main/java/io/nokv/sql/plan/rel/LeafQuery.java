@@ -2,6 +2,7 @@ package io.nokv.sql.plan.rel;
 
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.parse.FunctionOperator;
 import java.util.ArrayList;
@@ -40,29 +41,45 @@ public record LeafQuery(Leaf leaf, List<RexNode> conditions, List<RexNode> proje
     /** @param asOf a time, or null */
     public record TableLeaf(NamespaceTable table, RexNode asOf, RelDataType rowType) implements Leaf {}
 
+    /** A temporary or permanent table, with the time of FOR SYSTEM_TIME AS OF or null. */
+    public record UserTableLeaf(TableDefinition.Relation relation, RexNode asOf, RelDataType rowType) implements Leaf {}
+
     public record FunctionLeaf(TableFunction function, List<RexNode> arguments, RelDataType rowType) implements Leaf {}
 
-    /** Null when {@code rel} is anything else. */
+    /** Returns a node as the query of a built-in table or a table function, or null if it is anything else. */
     public static LeafQuery of(RelNode rel) {
+        return of(rel, false);
+    }
+
+    /** Returns a node as the query of a temporary or permanent table, or null if it is anything else. */
+    public static LeafQuery ofUserTable(RelNode rel) {
+        return of(rel, true);
+    }
+
+    private static LeafQuery of(RelNode rel, boolean ofUser) {
         return switch (rel) {
-            case TableScan scan -> table(scan, null);
+            case TableScan scan -> ofUser ? userTable(scan) : table(scan, null);
             case LogicalSnapshot snapshot -> {
-                LeafQuery input = of(snapshot.getInput());
-                yield input == null || !(input.leaf instanceof TableLeaf table) || table.asOf != null
-                        ? null
-                        : new LeafQuery(new TableLeaf(table.table, snapshot.getPeriod(), table.rowType),
-                                input.conditions, input.projects, null, input.type);
+                LeafQuery input = of(snapshot.getInput(), ofUser);
+                Leaf leaf = switch (input == null ? null : input.leaf) {
+                    case TableLeaf table when table.asOf == null ->
+                        new TableLeaf(table.table, snapshot.getPeriod(), table.rowType);
+                    case UserTableLeaf table when table.asOf == null ->
+                        new UserTableLeaf(table.relation, snapshot.getPeriod(), table.rowType);
+                    case null, default -> null;
+                };
+                yield leaf == null ? null : new LeafQuery(leaf, input.conditions, input.projects, null, input.type);
             }
-            case LogicalTableFunctionScan scan when scan.getCall() instanceof RexCall call
+            case LogicalTableFunctionScan scan when !ofUser && scan.getCall() instanceof RexCall call
                     && call.getOperator() instanceof FunctionOperator operator ->
                 new LeafQuery(new FunctionLeaf(operator.function(), call.getOperands(), scan.getRowType()), List.of(),
                         null, null, scan.getRowType());
             case LogicalFilter filter -> {
-                LeafQuery input = of(filter.getInput());
+                LeafQuery input = of(filter.getInput(), ofUser);
                 yield input == null ? null : input.filtered(filter.getCondition());
             }
             case LogicalProject project -> {
-                LeafQuery input = of(project.getInput());
+                LeafQuery input = of(project.getInput(), ofUser);
                 yield input == null || RexOver.containsOver(project.getProjects(), null)
                         ? null
                         : new LeafQuery(input.leaf, input.conditions, input.inLeafTerms(project.getProjects()), null,
@@ -70,6 +87,14 @@ public record LeafQuery(Leaf leaf, List<RexNode> conditions, List<RexNode> proje
             }
             default -> null;
         };
+    }
+
+    private static LeafQuery userTable(TableScan scan) {
+        TableDefinition.Relation relation = scan.getTable().unwrap(TableDefinition.Relation.class);
+        return relation == null
+                ? null
+                : new LeafQuery(new UserTableLeaf(relation, null, scan.getRowType()), List.of(), null, null,
+                        scan.getRowType());
     }
 
     private static LeafQuery table(TableScan scan, RexNode asOf) {

@@ -151,12 +151,13 @@ public final class LockedTables {
         if (nullable) {
             throw notApplicable(clauses.getFirst(), "the nullable side of an outer join");
         }
-        if (table.unwrap(TableDefinition.Relation.class) != null) {
+        TableDefinition.Relation own = table.unwrap(TableDefinition.Relation.class);
+        if (own != null && (own.table().isTemporary() || own.form() != TableDefinition.Form.ROWS)) {
             // No other session sees its rows.
             return true;
         }
         Catalog.CatalogTable stored = table.unwrap(Catalog.CatalogTable.class);
-        if (stored == null || !stored.table().hasRowLocks()) {
+        if (own == null && (stored == null || !stored.table().hasRowLocks())) {
             throw notApplicable(clauses.getFirst(), "the table " + name.names.getLast()
                     + "; only files, entries, dentries, inodes and xattrs have row locks");
         }

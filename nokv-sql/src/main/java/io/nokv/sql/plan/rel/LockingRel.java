@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.rel;
 
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.lock.LockRows.Target;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,9 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.calcite.linq4j.tree.TableExpressionFactory;
 import org.apache.calcite.plan.RelTraitSet;
+import org.apache.calcite.prepare.RelOptTableImpl;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelWriter;
 import org.apache.calcite.rel.SingleRel;
@@ -17,13 +20,14 @@ import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.logical.LogicalSort;
+import org.apache.calcite.rel.logical.LogicalTableScan;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexUtil;
 import org.jspecify.annotations.Nullable;
 
-/** The node that locks rows, between ORDER BY and LIMIT. Its input also carries the mount and the inode of each locked table. No rule moves past it. */
+/** The node that locks rows, between ORDER BY and LIMIT. Its input also carries the mount and the inode, or the key, of each locked table. No rule moves past it. */
 public final class LockingRel extends SingleRel {
     private final List<Target> targets;
     private final @Nullable RexNode offset;
@@ -56,11 +60,18 @@ public final class LockingRel extends SingleRel {
 
     private static Widened widen(RelNode rel, LockingFetch locking) {
         if (rel instanceof TableScan scan) {
+            TableDefinition.Relation relation = scan.getTable().unwrap(TableDefinition.Relation.class);
             int inode = scan.getRowType().getFieldNames().indexOf("inode");
             List<Target> own = locking.tables.stream()
                     .filter(table -> scan.getHints().stream().anyMatch(hint -> hint.hintName.equals(table.id())))
-                    .map(table -> new Target(0, inode, table.mode(), table.policy())).toList();
-            return new Widened(own.isEmpty() ? scan : scan.withHints(List.of()), own);
+                    .map(table -> relation == null
+                            ? new Target(null, 0, inode, table.mode(), table.policy())
+                            : new Target(relation.table().stored(), width(scan), width(scan), table.mode(),
+                                    table.policy()))
+                    .toList();
+            return new Widened(
+                    own.isEmpty() ? scan : relation == null ? scan.withHints(List.of()) : withKeys(scan, relation),
+                    own);
         }
         List<Widened> inputs = rel.getInputs().stream().map(input -> widen(input, locking)).toList();
         if (inputs.stream().allMatch(input -> input.targets.isEmpty())) {
@@ -84,6 +95,14 @@ public final class LockingRel extends SingleRel {
                     lateral.getRequiredColumns(), lateral.getJoinType()));
             default -> throw LockedTables.notAllowed(locking.words, "this kind of query");
         };
+    }
+
+    private static RelNode withKeys(TableScan scan, TableDefinition.Relation relation) {
+        TableDefinition.Relation numbered = relation.as(TableDefinition.Form.NUMBERED);
+        return LogicalTableScan.create(scan.getCluster(), RelOptTableImpl.create(scan.getTable().getRelOptSchema(),
+                numbered.getRowType(scan.getCluster().getTypeFactory()),
+                List.of(numbered.form().schema(relation.table()), relation.table().name()), numbered,
+                (TableExpressionFactory) null), List.of());
     }
 
     /** Returns a projection of {@code input}, followed by the fields of its targets. */
@@ -114,7 +133,8 @@ public final class LockingRel extends SingleRel {
     private static List<Target> moved(List<Target> targets, IntUnaryOperator position) {
         List<Target> moved = new ArrayList<>();
         for (Target target : targets) {
-            moved.add(new Target(position.applyAsInt(target.mountField()), position.applyAsInt(target.inodeField()),
+            moved.add(new Target(target.table(), position.applyAsInt(target.mountField()),
+                    position.applyAsInt(target.inodeField()),
                     target.mode(), target.policy()));
         }
         return moved;

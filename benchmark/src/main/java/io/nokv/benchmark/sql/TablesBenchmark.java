@@ -1,0 +1,235 @@
+package io.nokv.benchmark.sql;
+
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
+import io.nokv.benchmark.raft.Scratch;
+import io.nokv.testing.postgres.PostgresServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Loads, reads and joins a table of bounding boxes in NoKV and in PostgreSQL. Both are reached with PostgreSQL's driver, and sync each commit. */
+@Command(name = "tables", mixinStandardHelpOptions = true, sortOptions = false, description = "COPY, lookups, single inserts and a join with files on a permanent table, beside PostgreSQL.")
+public final class TablesBenchmark implements Callable<Integer> {
+    private static final int BOXES_PER_FILE = 50;
+    private static final int FILES_PER_DIRECTORY = 1_000;
+    private static final int LARGE_ROWS = 10_000_000;
+    private static final int JOIN_ROUNDS = 5;
+    private static final int CHUNK_CHARS = 1 << 16;
+    private static final String BOXES = "CREATE TABLE boxes (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL,"
+            + " x int, y int, score double precision)";
+    private static final String JOIN = "SELECT count(*), sum(f.size) FROM boxes b JOIN files f ON f.path = b.path";
+
+    private interface Database {
+        Connection connect() throws SQLException;
+    }
+
+    private interface Request {
+        void run(PreparedStatement statement, SplittableRandom random) throws SQLException;
+    }
+
+    /** One result in rows or requests per second. */
+    private record Rate(String work, double perSecond) {}
+
+    @Option(names = "--rows", description = "Rows of the table, 50 for each file (default: ${DEFAULT-VALUE}).")
+    private int rows = 1_000_000;
+
+    @Option(names = "--clients", description = "Connections for lookups and single inserts (default: ${DEFAULT-VALUE}).")
+    private int clients = 16;
+
+    @Option(names = "--seconds", description = "Duration of the lookups and of the single inserts, after an equal warm-up (default: ${DEFAULT-VALUE}).")
+    private int seconds = 10;
+
+    @Option(names = "--small-memory", description = "Instead of comparing, load, index and join ten million rows in a server with --memory 512M.")
+    private boolean smallMemory;
+
+    @Option(names = "--dir", description = "Holds the databases; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
+    private Path directory = Path.of("benchmark/target/tables");
+
+    @Override
+    public Integer call() throws IOException, SQLException, InterruptedException, ExecutionException {
+        try (Scratch _ = new Scratch(directory)) {
+            if (smallMemory) {
+                runInSmallMemory();
+            } else {
+                compare();
+            }
+        }
+        return 0;
+    }
+
+    private void runInSmallMemory() throws IOException, SQLException {
+        try (ServerProcess nokv = ServerProcess.start(NokvProgram.launcher(NokvProgram.ownLauncher(), ""),
+                directory.resolve("nokv"), "--memory", "512M"); Connection connection = nokv.connect()) {
+            createFiles(connection, LARGE_ROWS, false);
+            System.out.println("| work | seconds |\n|---|---|");
+            for (Rate rate : load(connection, LARGE_ROWS)) {
+                System.out.printf(Locale.ROOT, "| %s | %.1f |%n", rate.work, LARGE_ROWS / rate.perSecond);
+            }
+            System.out.printf(Locale.ROOT, "| join with files | %.1f |%n", join(connection, LARGE_ROWS));
+        }
+    }
+
+    private void compare() throws IOException, SQLException, InterruptedException, ExecutionException {
+        List<Rate> ours;
+        List<Rate> theirs;
+        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")),
+                directory.resolve("nokv"))) {
+            ours = measure(nokv::connect, false);
+        }
+        try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE)) {
+            theirs = measure(() -> postgres.connect(Map.of()), true);
+        }
+        System.out.println("| work | NoKV | PostgreSQL | ratio |\n|---|---|---|---|");
+        for (int i = 0; i < ours.size(); i++) {
+            System.out.printf(Locale.ROOT, "| %s | %,.0f/s | %,.0f/s | %.2f |%n", ours.get(i).work,
+                    ours.get(i).perSecond, theirs.get(i).perSecond, ours.get(i).perSecond / theirs.get(i).perSecond);
+        }
+    }
+
+    private List<Rate> measure(Database database, boolean isPostgres)
+            throws SQLException, InterruptedException, ExecutionException {
+        List<Rate> rates = new ArrayList<>();
+        try (Connection connection = database.connect()) {
+            createFiles(connection, rows, isPostgres);
+            load(connection, rows / 4);
+            execute(connection, "DROP TABLE boxes");
+            rates.addAll(load(connection, rows));
+            if (isPostgres) {
+                execute(connection, "VACUUM ANALYZE");
+            }
+            double[] times = new double[JOIN_ROUNDS];
+            for (int i = 0; i < times.length; i++) {
+                times[i] = join(connection, rows);
+            }
+            rates.add(new Rate("join with files", rows / IntStream.range(0, JOIN_ROUNDS).mapToDouble(i -> times[i])
+                    .sorted().skip(JOIN_ROUNDS / 2).findFirst().orElseThrow()));
+        }
+        rates.add(repeat("lookups by key", database, "SELECT path, label, score FROM boxes WHERE id = ?",
+                (statement, random) -> {
+                    long id = random.nextInt(rows);
+                    statement.setLong(1, id);
+                    try (ResultSet row = statement.executeQuery()) {
+                        if (!row.next() || !row.getString(1).equals(path(id / BOXES_PER_FILE))) {
+                            throw new IllegalStateException("row " + id + " is missing or wrong");
+                        }
+                    }
+                }));
+        AtomicLong next = new AtomicLong(rows);
+        rates.add(repeat("single inserts", database, "INSERT INTO boxes VALUES (?, ?, 'cat', ?, ?, ?)",
+                (statement, random) -> {
+                    long id = next.getAndIncrement();
+                    statement.setLong(1, id);
+                    statement.setString(2, path(id / BOXES_PER_FILE));
+                    statement.setInt(3, random.nextInt(1_000));
+                    statement.setInt(4, random.nextInt(1_000));
+                    statement.setDouble(5, random.nextDouble());
+                    statement.executeUpdate();
+                }));
+        return rates;
+    }
+
+    private static String path(long file) {
+        return "/images/" + file / FILES_PER_DIRECTORY + "/" + file + ".jpg";
+    }
+
+    private static void createFiles(Connection connection, int count, boolean isPostgres) throws SQLException {
+        if (isPostgres) {
+            execute(connection, "CREATE TABLE files (path text PRIMARY KEY, size bigint)");
+        }
+        copy(connection, "files (path, size)", Math.ceilDiv(count, BOXES_PER_FILE), file -> path(file) + "\t" + file);
+    }
+
+    /** Creates, fills and indexes the table. */
+    private static List<Rate> load(Connection connection, int count) throws SQLException {
+        execute(connection, BOXES);
+        long start = System.nanoTime();
+        copy(connection, "boxes", count, id -> id + "\t" + path(id / BOXES_PER_FILE) + "\tclass" + id % 80 + "\t"
+                + id % 640 + "\t" + id % 480 + "\t0." + id % 997);
+        long loaded = System.nanoTime();
+        execute(connection, "CREATE INDEX ON boxes (path)");
+        return List.of(new Rate("COPY", 1e9 * count / (loaded - start)),
+                new Rate("CREATE INDEX", 1e9 * count / (System.nanoTime() - loaded)));
+    }
+
+    private static void copy(Connection connection, String target, int count, LongFunction<String> line)
+            throws SQLException {
+        CopyIn copy = connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY " + target + " FROM STDIN");
+        StringBuilder chunk = new StringBuilder();
+        for (long i = 0; i < count; i++) {
+            chunk.append(line.apply(i)).append('\n');
+            if (chunk.length() >= CHUNK_CHARS || i == count - 1) {
+                byte[] bytes = chunk.toString().getBytes(StandardCharsets.UTF_8);
+                copy.writeToCopy(bytes, 0, bytes.length);
+                chunk.setLength(0);
+            }
+        }
+        copy.endCopy();
+    }
+
+    /** Runs the join, checks its result, and returns its seconds. */
+    private static double join(Connection connection, int count) throws SQLException {
+        long whole = count / BOXES_PER_FILE;
+        long sizes = BOXES_PER_FILE * whole * (whole - 1) / 2 + whole * (count % BOXES_PER_FILE);
+        long start = System.nanoTime();
+        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(JOIN)) {
+            if (!row.next() || row.getLong(1) != count || row.getLong(2) != sizes) {
+                throw new IllegalStateException("the join did not return " + count + " rows with " + sizes + " bytes");
+            }
+        }
+        return (System.nanoTime() - start) / 1e9;
+    }
+
+    private Rate repeat(String work, Database database, String sql, Request request)
+            throws InterruptedException, ExecutionException {
+        long from = System.nanoTime() + seconds * 1_000_000_000L;
+        long to = from + seconds * 1_000_000_000L;
+        List<Callable<Long>> tasks = IntStream.range(0, clients).<Callable<Long>>mapToObj(client -> () -> {
+            SplittableRandom random = new SplittableRandom(client);
+            long count = 0;
+            try (Connection connection = database.connect();
+                    PreparedStatement statement = connection.prepareStatement(sql)) {
+                for (long now = System.nanoTime(); now < to; now = System.nanoTime()) {
+                    request.run(statement, random);
+                    count += now >= from ? 1 : 0;
+                }
+            }
+            return count;
+        }).toList();
+        long total = 0;
+        try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+            for (Future<Long> client : threads.invokeAll(tasks)) {
+                total += client.get();
+            }
+        }
+        return new Rate(work, (double) total / seconds);
+    }
+
+    private static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.nokv.sql.lock;
+
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.sql.catalog.TableDefinition;
+import java.util.Arrays;
+import java.util.List;
+
+/** A row that can be locked: an inode, or a key of a permanent table. */
+sealed interface RowLock {
+    String mount();
+
+    /** Returns the row as messages name it. */
+    String shown();
+
+    /** Requests locks on rows that have the kind, the mount and the key space of this one. */
+    List<Outcome> request(NamespaceTxn txn, List<RowLock> rows, Mode mode, Policy policy, int wanted);
+
+    /** Returns the inodes among some rows. */
+    static List<Long> inodes(List<RowLock> rows) {
+        return rows.stream().filter(Inode.class::isInstance).map(row -> ((Inode) row).inode).toList();
+    }
+
+    record Inode(String mount, long inode) implements RowLock {
+        @Override
+        public String shown() {
+            return "inode " + inode + " of mount " + mount;
+        }
+
+        @Override
+        public List<Outcome> request(NamespaceTxn txn, List<RowLock> rows, Mode mode, Policy policy, int wanted) {
+            return txn.lockRows(new RowLockRequest(mount, inodes(rows), mode, policy, wanted));
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // It defines equality itself.
+    record Key(TableDefinition.Stored table, long space, byte[] key) implements RowLock {
+        @Override
+        public String mount() {
+            return table.mount();
+        }
+
+        @Override
+        public String shown() {
+            return "row in relation \"" + table.table().name() + "\"";
+        }
+
+        @Override
+        public List<Outcome> request(NamespaceTxn txn, List<RowLock> rows, Mode mode, Policy policy, int wanted) {
+            return txn.tables(table.mount()).lockKeys(table.table(), space,
+                    rows.stream().map(row -> ((Key) row).key).toList(), mode, policy, wanted);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key that && space == that.space && Arrays.equals(key, that.key);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(key);
+        }
+    }
+}

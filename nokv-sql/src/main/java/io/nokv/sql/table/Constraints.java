@@ -1,0 +1,72 @@
+package io.nokv.sql.table;
+
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Casts;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.Values;
+import java.time.ZoneOffset;
+import java.util.stream.Collectors;
+
+/** The rules that the rows of temporary and permanent tables must satisfy, and the errors for their violations. */
+public final class Constraints {
+    private Constraints() {}
+
+    /** Applies the lengths and scales of the columns to a row in place. Fails with 23502 for a NULL in a NOT NULL column. */
+    public static void conform(TableDefinition table, Object[] row) {
+        for (int i = 0; i < row.length; i++) {
+            TableColumn column = table.columns().get(i);
+            if (row[i] == null && !column.nullable()) {
+                throw SqlState.NOT_NULL_VIOLATION
+                        .failure("null value in column \"" + column.name() + "\" of relation \""
+                                + table.name() + "\" violates not-null constraint");
+            }
+            if (row[i] instanceof Number number) {
+                row[i] = switch (column.id()) {
+                    case BIGINT -> number instanceof Long ? number : (Object) number.longValue();
+                    case INTEGER -> number instanceof Integer ? number : (Object) number.intValue();
+                    case DECIMAL -> column.precision() > 0
+                            ? Casts.fitDecimal(Values.decimal(number), column.precision(), column.scale())
+                            : number;
+                    default -> number;
+                };
+            } else if (row[i] instanceof String text && column.precision() > 0 && text.length() > column.precision()) {
+                row[i] = fit(text, column);
+            }
+        }
+    }
+
+    /** As in PostgreSQL, only blanks are cut off. */
+    private static String fit(String text, TableColumn column) {
+        String cut = Casts.fitText(text, column.precision(), false);
+        if (text.chars().skip(cut.length()).anyMatch(c -> c != ' ')) {
+            throw SqlState.STRING_TOO_LONG.failure(
+                    "value too long for column " + column.name() + " of type character varying(" + column.precision()
+                            + ")");
+        }
+        return cut;
+    }
+
+    /** Fails with 23514 if a CHECK is false. {@code results} has the value of each of the table's checks for a row. */
+    public static void requireChecks(TableDefinition table, Object[] results) {
+        for (int i = 0; i < results.length; i++) {
+            if (Boolean.FALSE.equals(results[i])) {
+                throw SqlState.CHECK_VIOLATION.failure("new row for relation \"" + table.name()
+                        + "\" violates check constraint \"" + table.checks().get(i).name() + "\"");
+            }
+        }
+    }
+
+    /** Returns the error for a row whose key exists in a unique index. */
+    public static SqlFailure duplicate(TableDefinition table, TableDefinition.Index index, Object[] row) {
+        return SqlState.ALREADY_EXISTS
+                .failure("duplicate key value violates unique constraint \"" + index.name() + "\": "
+                        + index.columns().stream().map(at -> {
+                            TableColumn column = table.columns().get(at);
+                            return column.name() + " = "
+                                    + Casts.shorten(DataTypes.of(column.id()).format(row[at], ZoneOffset.UTC));
+                        }).collect(Collectors.joining(", ")));
+    }
+}

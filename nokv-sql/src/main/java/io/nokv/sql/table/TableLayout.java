@@ -1,0 +1,106 @@
+package io.nokv.sql.table;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.catalog.TableDefinition.Index;
+import io.nokv.sql.error.SqlState;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The keys and values that store a permanent table's rows and index entries. They are a stored format. Not thread-safe. */
+public final class TableLayout {
+    private final TableDefinition table;
+    private final @Nullable Index primaryKey;
+    private final RowCodec codec;
+    private final ByteWriter out = new ByteWriter();
+
+    /**
+     * The entry of one row in a secondary index.
+     *
+     * @param isUnique whether the key has only the row's values, so that a second row with these values is a duplicate
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Entries are compared by their arrays.
+    public record Entry(byte[] key, byte[] value, boolean isUnique) {}
+
+    public TableLayout(TableDefinition table) {
+        this.table = table;
+        this.primaryKey = table.primaryKey();
+        this.codec = new RowCodec(table, null, 0);
+    }
+
+    /** Returns the stored form of a row. Fails with 54000 if it is too large. */
+    byte[] valueOf(Object[] row) {
+        out.reset();
+        codec.write(out, row);
+        if (out.size() > TableWriter.MAX_VALUE_BYTES) {
+            throw SqlState.LIMIT_EXCEEDED.failure("a row of table " + table.name() + " has " + out.size()
+                    + " bytes, but the limit is " + TableWriter.MAX_VALUE_BYTES)
+                    .withHint("store large values as files");
+        }
+        return out.toBytes();
+    }
+
+    /** Returns the key of a row in the primary key or in a unique index. Returns null if a part of it is NULL. */
+    byte @Nullable [] uniqueKey(Index index, Object[] row) {
+        return writeKey(index, row) ? checkedKey(index) : null;
+    }
+
+    /** Returns the key of a row of a table without a primary key. */
+    static byte[] hiddenKey(long number) {
+        return KeyCodec.of(Column.Type.BIGINT, number);
+    }
+
+    /** Returns the entry of a row. Fails with 54000 if its key is too large. */
+    public Entry entry(Index index, Object[] row, byte[] rowKey) {
+        boolean isUnique = writeKey(index, row) && index.unique();
+        if (!isUnique) {
+            out.raw(rowKey);
+        }
+        byte[] key = checkedKey(index);
+        out.reset();
+        // The value is the length of the row's key at the end of the entry's key, or 0 and that key.
+        return new Entry(key, (isUnique ? out.varint(0).raw(rowKey) : out.varint(rowKey.length)).toBytes(), isUnique);
+    }
+
+    /** Returns the key of the row that an index entry belongs to. */
+    public static byte[] rowKeyOf(byte[] entryKey, byte[] entryValue) {
+        ByteReader in = new ByteReader(entryValue);
+        int length = in.varint(entryKey.length);
+        return length == 0 ? in.rest() : Arrays.copyOfRange(entryKey, entryKey.length - length, entryKey.length);
+    }
+
+    /** Returns the entries that a stored row must have, one for each secondary index. */
+    public List<Entry> entriesOf(byte[] rowKey, byte[] rowValue) {
+        Object[] row = codec.read(rowValue);
+        return table.secondaryIndexes().stream().map(index -> entry(index, row, rowKey)).toList();
+    }
+
+    /** Returns the key that a stored row must have, or null if the table has no primary key. */
+    public byte @Nullable [] keyOf(byte[] rowValue) {
+        return primaryKey == null ? null : uniqueKey(primaryKey, codec.read(rowValue));
+    }
+
+    /** Returns false if one of the values is NULL. */
+    private boolean writeKey(Index index, Object[] row) {
+        out.reset();
+        boolean complete = true;
+        for (int column : index.columns()) {
+            KeyCodec.write(out, table.columns().get(column).id(), row[column]);
+            complete &= row[column] != null;
+        }
+        return complete;
+    }
+
+    private byte[] checkedKey(Index index) {
+        if (out.size() > TableWriter.MAX_KEY_BYTES) {
+            throw SqlState.LIMIT_EXCEEDED.failure("a key of index \"" + index.name() + "\" has " + out.size()
+                    + " bytes, but the limit is " + TableWriter.MAX_KEY_BYTES)
+                    .withHint("index a column with a hash of the value instead");
+        }
+        return out.toBytes();
+    }
+}

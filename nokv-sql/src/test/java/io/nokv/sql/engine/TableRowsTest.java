@@ -1,0 +1,203 @@
+package io.nokv.sql.engine;
+
+import static io.nokv.sql.engine.RowLocksTest.blocked;
+import static io.nokv.sql.engine.RowLocksTest.result;
+import static io.nokv.sql.engine.RowLocksTest.run;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.testing.Tier;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Locks, isolation, batches and large statements on a permanent table with the rows 1 to 4. */
+final class TableRowsTest {
+    private static final SqlUnderTest SQL = SqlUnderTest.open(TestStore.KV);
+    private static final String CLAIM = "SELECT id FROM jobs WHERE state = 'ready' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED";
+    private static final String GROW = "UPDATE jobs SET n = n + 1 WHERE id = 1";
+    private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED";
+
+    private final SqlSession a = SQL.openSession();
+    private final SqlSession b = SQL.openSession();
+
+    @BeforeEach
+    void fill() {
+        SQL.update("DROP TABLE IF EXISTS jobs");
+        SQL.update("CREATE TABLE jobs (id int PRIMARY KEY, state text DEFAULT 'ready', n int DEFAULT 0 CHECK (n >= 0),"
+                + " tag text UNIQUE)");
+        SQL.update("CREATE INDEX ON jobs (state)");
+        SQL.update("INSERT INTO jobs (id) VALUES (1), (2), (3), (4)");
+        Stream.of(a, b).forEach(session -> SQL.update(session, "SET nokv.read_committed = on"));
+    }
+
+    @AfterEach
+    void closeSessions() {
+        Stream.of(a, b).forEach(SqlSession::close);
+    }
+
+    @AfterAll
+    static void close() {
+        SQL.close();
+    }
+
+    @Test
+    void workersSkipLockedRows() {
+        run(a, "BEGIN");
+        run(b, "BEGIN");
+        assertEquals("1", run(a, CLAIM));
+        assertEquals("2", run(b, CLAIM));
+        assertEquals("55P03", run(SQL.session, "SELECT id FROM jobs WHERE id = 2 FOR SHARE NOWAIT"));
+        assertEquals("3", run(SQL.session, "UPDATE jobs SET state = 'done' WHERE id = (" + CLAIM + ") RETURNING id"));
+        run(a, "DELETE FROM jobs WHERE id = 1");
+        run(a, "COMMIT");
+        assertEquals("4", run(SQL.session, CLAIM));
+        run(b, "ROLLBACK");
+        assertEquals("2", run(SQL.session, CLAIM));
+    }
+
+    @Test
+    void aJoinLocksTheRowsOfTheNamedTables() {
+        SQL.update("INSERT INTO files (path) VALUES ('/1') ON CONFLICT DO NOTHING");
+        String join = "SELECT j.id FROM jobs j JOIN files f ON f.path = '/' || j.id ";
+        run(a, "BEGIN");
+        assertEquals("1", run(a, join + "FOR SHARE OF j"));
+        assertEquals("1", run(b, join + "FOR SHARE NOWAIT"));
+        assertEquals("1", run(b, join + "FOR UPDATE OF f NOWAIT"));
+        assertEquals("55P03", run(b, join + "FOR UPDATE NOWAIT"));
+    }
+
+    @Test
+    void theSecondCommitOfARowOrOfAUniqueKeyFails() {
+        for (List<String> changes : List.of(List.of(GROW, GROW),
+                List.of("INSERT INTO jobs (id) VALUES (5)", "INSERT INTO jobs (id) VALUES (5)"),
+                List.of("INSERT INTO jobs (id, tag) VALUES (6, 'x')", "UPDATE jobs SET tag = 'x' WHERE id = 2"))) {
+            run(a, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+            run(b, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+            assertEquals("changed 1", run(a, changes.getFirst()));
+            assertEquals("changed 1", run(b, changes.getLast()));
+            assertEquals("changed 0", run(a, "COMMIT"));
+            assertEquals("40001", run(b, "COMMIT"));
+        }
+        assertEquals(List.of("1|6"), SQL.lines("SELECT sum(n), max(id) FILTER (WHERE tag = 'x') FROM jobs"));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void readCommittedWaitsAndChecksTheConditionAgain() {
+        run(a, READ_COMMITTED);
+        run(b, READ_COMMITTED);
+        run(a, GROW);
+        CompletableFuture<String> waiter = blocked(b, "UPDATE jobs SET n = n + 10 WHERE n = 0");
+        run(a, "COMMIT");
+        assertEquals("changed 3", result(waiter));
+        assertEquals("changed 0", run(b, "COMMIT"));
+        assertEquals("1 10 10 10", run(a, "SELECT n FROM jobs ORDER BY id"));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void readCommittedWaitsForAnInsertOfTheSameKey() {
+        run(a, READ_COMMITTED);
+        run(b, READ_COMMITTED);
+        run(a, "INSERT INTO jobs (id, tag) VALUES (5, 'x')");
+        CompletableFuture<String> upsert = blocked(b,
+                "INSERT INTO jobs (id, tag) VALUES (6, 'x') ON CONFLICT (tag) DO UPDATE SET n = 7 RETURNING id");
+        CompletableFuture<String> duplicate = blocked(SQL.session, "INSERT INTO jobs (id) VALUES (5)");
+        run(a, "COMMIT");
+        assertEquals("5", result(upsert));
+        assertEquals("changed 0", run(b, "COMMIT"));
+        assertEquals("23505", result(duplicate));
+        assertEquals("7", run(a, "SELECT n FROM jobs WHERE tag = 'x'"));
+    }
+
+    @Test
+    void aBatchNamesTheRowThatIsRejected() {
+        String insert = "INSERT INTO jobs (id, n) VALUES (?, ?)";
+        a.setAutoCommit(false);
+        assertArrayEquals(new long[]{1, 1},
+                a.executeBatch(a.prepare(insert), List.of(List.of(5, 5), List.of(6, 6)), 1, 0));
+        for (List<Object> bad : List.<List<Object>>of(List.of(7, 0), List.of(1, 0), List.of(8, -1), List.of("x", 0))) {
+            run(a, "SAVEPOINT s");
+            assertEquals(1, assertThrows(SqlFailure.class,
+                    () -> a.executeBatch(a.prepare(insert), List.of(List.of(7, 0), bad, List.of(9, 0)), 1, 0))
+                    .batchRow());
+            run(a, "ROLLBACK TO s");
+        }
+        a.commit();
+        assertEquals("0 0 0 0 5 6", run(b, "SELECT n FROM jobs WHERE state = 'ready' ORDER BY id"));
+    }
+
+    @Test
+    void historicalQueriesReadTheRowsAndIndexesOfTheirVersion() {
+        long version = SQL.fs.namespace().readVersion();
+        SQL.update("UPDATE jobs SET state = 'done' WHERE id < 3");
+        SQL.update("DELETE FROM jobs WHERE id = 4");
+        assertEquals("1 2 3 4", run(a, "SELECT id FROM jobs FOR VERSION AS OF " + version + " WHERE state = 'ready'"));
+        assertEquals("1 2", run(a, "SELECT id FROM jobs FOR VERSION AS OF " + version
+                + " AS before JOIN jobs AS after USING (id) WHERE before.state <> after.state ORDER BY id"));
+        assertEquals("changed 1",
+                run(a, "INSERT INTO jobs SELECT * FROM jobs FOR VERSION AS OF " + version + " WHERE id = 4"));
+    }
+
+    @Test
+    @Tag(Tier.INTEGRATION)
+    void aLargeStatementDoesNotSeeItsOwnWrites() {
+        run(a, "BEGIN");
+        assertEquals("changed 19996", run(a, "INSERT INTO jobs (id) SELECT n FROM generate_series(5, 20000) n"));
+        assertEquals("changed 20000", run(a, "INSERT INTO jobs (id) SELECT id + 20000 FROM jobs"));
+        assertEquals("changed 40000",
+                run(a, "UPDATE jobs SET id = id + 40000, state = 'ready!', n = n + 1 WHERE state >= 'ready'"));
+        assertEquals("23514", run(a, "UPDATE jobs SET n = 79999 - id, state = 'lost'"));
+        run(a, "COMMIT");
+        assertEquals(List.of("40000|40000|40001"), SQL.lines("SELECT count(*), sum(n), min(id) FROM jobs"));
+        assertEquals("40000", run(b, "SELECT count(*) FROM jobs WHERE state = 'ready!'"));
+    }
+
+    /** Returns the plan of a JoinChoice that has run. */
+    private static String joinThatRan(String query) {
+        List<String> ran = SQL.lines("EXPLAIN ANALYZE " + query).stream()
+                .filter(line -> line.matches(" *(Lookup|Index|Hash)Join.*") && !line.contains("never")).toList();
+        assertEquals(1, ran.size(), ran::toString);
+        return ran.getFirst().strip().split(" ", 2)[0];
+    }
+
+    @Test
+    void theSmallerSideDrivesAJoinWithFiles() {
+        SQL.update("INSERT INTO files (path) SELECT '/many/' || n FROM generate_series(1, 300) n");
+        SQL.update("INSERT INTO files (path) VALUES ('/few/1')");
+        SQL.update("UPDATE jobs SET tag = CASE id WHEN 1 THEN '/few/1' ELSE '/many/' || id END");
+        String join = "SELECT count(*) FROM jobs JOIN files ON path = tag WHERE path LIKE ";
+        assertEquals("LookupJoin", joinThatRan(join + "'/many/%'"));
+        assertEquals(3L, SQL.value(join + "'/many/%'"));
+        SQL.update("INSERT INTO jobs (id, tag) SELECT n, '/many/' || n FROM generate_series(5, 1000) n");
+        assertEquals("HashJoin", joinThatRan(join + "'/many/%'"));
+        assertEquals(299L, SQL.value(join + "'/many/%'"));
+        assertEquals("IndexJoin", joinThatRan(join + "'/few/%'"));
+        assertEquals(1L, SQL.value(join + "'/few/%'"));
+        SQL.update("UPDATE jobs SET n = f.inode FROM files f WHERE f.path = tag");
+        SQL.update("CREATE INDEX ON jobs (n)");
+        assertEquals("IndexJoin", joinThatRan("SELECT id FROM files JOIN jobs ON n = inode WHERE path LIKE '/few/%'"));
+        assertEquals("IndexJoin", joinThatRan("SELECT path FROM files JOIN jobs ON n = inode WHERE id < 9"));
+    }
+
+    @Test
+    void keysAndRowsHaveLimits() {
+        assertEquals("54000", SQL.state("UPDATE jobs SET state = repeat('x', 2700) WHERE id = 1"));
+        SQL.update("ALTER TABLE jobs ADD COLUMN body text");
+        assertEquals(1,
+                SQL.update("UPDATE jobs SET state = repeat('x', 2690), body = repeat('x', 990000) WHERE id = 1"));
+        assertTrue(
+                SQL.failure("UPDATE jobs SET body = repeat('x', 1000000)").getMessage().contains("limit is 1000000"));
+    }
+}

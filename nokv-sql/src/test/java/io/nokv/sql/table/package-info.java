@@ -1,0 +1,2 @@
+/** Tests of the stored format of permanent tables. */
+package io.nokv.sql.table;
