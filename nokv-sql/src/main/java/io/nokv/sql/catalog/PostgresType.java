@@ -24,7 +24,7 @@ public enum PostgresType {
     REGPROCEDURE(2202, 4, 2207, 'N', "regprocedure"), REGCLASS(2205, 4, 2210, 'N', "regclass"),
     REGTYPE(2206, 4, 2211, 'N', "regtype"),
     REGNAMESPACE(4089, 4, 4090, 'N', "regnamespace"), REGROLE(4096, 4, 4097, 'N', "regrole"),
-    UUID(2950, 16, 2951, 'U', "uuid"), RECORD(2249, -1, 0, 'P', "record"), TRIGGER(2279, 4, 0, 'P', "trigger");
+    UUID(2950, 16, 2951, 'U', "uuid"), RECORD(2249, -1, 2287, 'P', "record"), TRIGGER(2279, 4, 0, 'P', "trigger");
 
     private static final Map<Integer, PostgresType> BY_OID = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(PostgresType::oid, Function.identity()));
@@ -95,7 +95,7 @@ public enum PostgresType {
             case REAL -> FLOAT4;
             case LOCAL_TIMESTAMP -> TIMESTAMP;
             case OID, NAME, CHAR, INTERVAL, JSON, JSONB, INT2VECTOR, OIDVECTOR, REGPROC, REGPROCEDURE, REGCLASS,
-                    REGTYPE, REGNAMESPACE, REGROLE, UUID ->
+                    REGTYPE, REGNAMESPACE, REGROLE, UUID, RECORD ->
                 valueOf(type.name());
             default ->
                 throw new IllegalArgumentException(type + " is an array type, but a scalar type is required here");

@@ -10,6 +10,7 @@ import io.nokv.sql.array.ArrayValue.Dimension;
 import io.nokv.sql.composite.Polymorphic.Body;
 import io.nokv.sql.composite.Polymorphic.Slot;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Texts;
@@ -184,6 +185,12 @@ final class ArrayFunctions {
         ofDimension("array_upper", Dimension::upper);
         strict("trim_array", ARRAY, List.of(ARRAY, INTEGER),
                 (v, _, _) -> ArrayOperations.trim(array(v[0]), integer(v[1])));
+        strict("array_sample", ARRAY, List.of(ARRAY, INTEGER),
+                (v, _, frame) -> sample(array(v[0]), integer(v[1]), 1, frame));
+        strict("array_shuffle", ARRAY, List.of(ARRAY), (v, _, frame) -> array(v[0]).isEmpty()
+                ? v[0]
+                : sample(array(v[0]), array(v[0]).dimensions().getFirst().length(),
+                        array(v[0]).dimensions().getFirst().lower(), frame));
         Body fill = (v, type, _) -> {
             if (v[1] == null || v[v.length - 1] == null) {
                 throw SqlState.NULL_NOT_ALLOWED.failure("the dimensions and bounds of array_fill cannot be null");
@@ -194,6 +201,28 @@ final class ArrayFunctions {
         withNulls("array_fill", ARRAY, List.of(ELEMENT, INTEGERS, INTEGERS), fill);
         ofArray("array_to_string", TEXT, List.of(ARRAY, TEXT), ArrayFunctions::join);
         ofArray("array_to_string", TEXT, List.of(ARRAY, TEXT, TEXT), ArrayFunctions::join);
+    }
+
+    /** Returns {@code count} items of the first dimension in random order, with subscripts from {@code lower}. */
+    private static ArrayValue sample(ArrayValue array, int count, int lower, Frame frame) {
+        int length = array.isEmpty() ? 0 : array.dimensions().getFirst().length();
+        if (count < 0 || count > length) {
+            throw SqlState.INVALID_PARAMETER.failure("the sample size " + count + " must be between 0 and " + length);
+        }
+        if (count == 0) {
+            return ArrayValue.of(array.elementType(), List.of());
+        }
+        int width = array.elements().size() / length;
+        List<@Nullable Object> elements = new ArrayList<>(array.elements());
+        for (int i = 0; i < count; i++) {
+            int chosen = i + (int) (((Execution) frame).terms().workspace().random().next() * (length - i));
+            for (int k = 0; k < width; k++) {
+                Collections.swap(elements, i * width + k, chosen * width + k);
+            }
+        }
+        List<Dimension> dimensions = new ArrayList<>(array.dimensions());
+        dimensions.set(0, new Dimension(lower, count));
+        return new ArrayValue(array.elementType(), dimensions, elements.subList(0, count * width));
     }
 
     private void ofDimension(String name, ToIntFunction<Dimension> property) {
@@ -215,7 +244,7 @@ final class ArrayFunctions {
         String before = "";
         for (Object element : array(v[0]).elements()) {
             String text = element != null
-                    ? type.format(element, type.id() == Column.Type.TIMESTAMP ? frame.zone() : ZoneOffset.UTC)
+                    ? type.format(element, Polymorphic.usesZone(type) ? frame.zone() : ZoneOffset.UTC)
                     : v.length > 2 ? (String) v[2] : null;
             if (text != null) {
                 Texts.append(out.append(before), text, 0, text.length());

@@ -26,10 +26,12 @@ public final class CollectingAggregate extends SqlAggFunction {
         /** The aggregate of {@code ARRAY(subquery)}, which gives an empty array for no rows. */
         NOKV_ARRAY,
         /** {@code json_agg} of rows, which PostgreSQL writes on separate lines. */
-        NOKV_JSON_AGG_ROWS;
+        NOKV_JSON_AGG_ROWS,
+        /** {@code array_agg} with a FILTER in a window. Its second argument is the condition. */
+        NOKV_FILTERED_ARRAY_AGG;
 
         boolean isArray() {
-            return this == ARRAY_AGG || this == NOKV_ARRAY;
+            return this == ARRAY_AGG || this == NOKV_ARRAY || this == NOKV_FILTERED_ARRAY_AGG;
         }
 
         boolean isObject() {
@@ -49,7 +51,9 @@ public final class CollectingAggregate extends SqlAggFunction {
     CollectingAggregate(Form form) {
         super(form.name(), null, SqlKind.OTHER_FUNCTION, binding -> resultType(form, binding),
                 (binding, _, types) -> Arrays.fill(types, binding.getTypeFactory().createSqlType(SqlTypeName.VARCHAR)),
-                OperandTypes.variadic(SqlOperandCountRanges.of(form.isObject() ? 2 : 1)), SqlFunctionCategory.SYSTEM,
+                OperandTypes.variadic(
+                        SqlOperandCountRanges.of(form.isObject() || form == Form.NOKV_FILTERED_ARRAY_AGG ? 2 : 1)),
+                SqlFunctionCategory.SYSTEM,
                 false, false, Optionality.OPTIONAL);
         this.form = form;
     }

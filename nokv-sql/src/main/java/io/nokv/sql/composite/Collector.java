@@ -43,9 +43,10 @@ final class Collector implements Accumulator {
 
     @Override
     public void add(Object[] arguments, MemoryBudget budget) {
-        for (Object argument : arguments) {
-            budget.charge(ArrayValue.weight(argument));
-            values.add(argument);
+        int count = form != Form.NOKV_FILTERED_ARRAY_AGG ? arguments.length : (Boolean) arguments[1] ? 1 : 0;
+        for (int i = 0; i < count; i++) {
+            budget.charge(ArrayValue.weight(arguments[i]));
+            values.add(arguments[i]);
         }
         result = null;
     }

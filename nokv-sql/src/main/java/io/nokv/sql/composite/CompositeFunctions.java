@@ -10,6 +10,7 @@ public final class CompositeFunctions {
         ArrayFunctions.register(table);
         TextSplitting.register(table);
         Series.register(table);
+        RangeTests.register(table);
         JsonFunctions.register(table);
         JsonBuilders.register(table);
     }

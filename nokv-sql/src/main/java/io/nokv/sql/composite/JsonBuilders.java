@@ -17,6 +17,7 @@ import io.nokv.sql.typing.Operand;
 import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Rule;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
@@ -50,8 +51,17 @@ final class JsonBuilders {
             table.addTotal(type + "_OBJECT", type.id(), List.of(VARCHAR_ARRAY, VARCHAR_ARRAY),
                     v -> ofKeysAndValues(type, (ArrayValue) v[0], (ArrayValue) v[1]));
         }
+        table.alias("JSON_BUILD_OBJECT", "NOKV_JSON_OBJECT");
         add(table, "row_to_json", JsonType.JSON, true,
-                operands -> operands.size() == 1 && operands.getFirst().id() == Column.Type.JSON, value);
+                operands -> operands.size() == 1 && (operands.getFirst().id() == Column.Type.JSON
+                        || operands.getFirst().id() == Column.Type.RECORD),
+                value);
+        // Unlike json_build_array, the standard's function omits NULLs.
+        add(table, "json_array", JsonType.JSON, false, _ -> true, (out, v, types) -> {
+            int[] present = IntStream.range(0, v.length).filter(i -> v[i] != null).toArray();
+            array(out, Arrays.stream(present).mapToObj(i -> v[i]).toArray(),
+                    Arrays.stream(present).mapToObj(types::get).toList());
+        });
         add(table, "array_to_json", JsonType.JSON, true,
                 operands -> operands.size() == 1 && operands.getFirst().id().element() != null, value);
     }
@@ -69,7 +79,8 @@ final class JsonBuilders {
             }
             List<DataType> types = operands.stream().map(operand -> DataTypes.of(resolver.printedType(operand)))
                     .toList();
-            boolean zoned = types.stream().anyMatch(each -> each.id().array() == Column.Type.TIMESTAMP_ARRAY);
+            boolean zoned = types.stream().anyMatch(each -> each.id().array() == Column.Type.TIMESTAMP_ARRAY
+                    || each.id().array() == Column.Type.RECORD_ARRAY);
             Computed.SessionBody build = (Object[] values, Frame frame) -> {
                 if (strict && values[0] == null) {
                     return null;

@@ -84,7 +84,7 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
                 types.set(i, resolver.typeOf(operands.get(i)));
             }
         }
-        Computed operator = new Computed(name, element.id() == Column.Type.TIMESTAMP, (_, arguments) -> strict
+        Computed operator = new Computed(name, usesZone(element), (_, arguments) -> strict
                 ? Computed.strict(arguments, (values, frame) -> body.apply(values, element, frame))
                 : withNulls(arguments, (values, frame) -> body.apply(values, element, frame)));
         return new Resolution(types, resolver.nullable(resolver.type(result.type(element.id())), true),
@@ -93,6 +93,11 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
                                 ? asArray(rex, values.get(i), wanted.get(i))
                                 : values.get(i))
                         .toList()));
+    }
+
+    /** Returns whether the text of the values depends on the session's zone. */
+    static boolean usesZone(DataType element) {
+        return element.id() == Column.Type.TIMESTAMP || element.id() == Column.Type.RECORD;
     }
 
     private boolean accepts(Resolver resolver, Slot slot, Operand operand) {

@@ -1,6 +1,7 @@
 package io.nokv.sql.composite;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
@@ -20,20 +21,27 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
+import org.apache.calcite.sql.validate.DelegatingScope;
 import org.apache.calcite.sql.validate.SqlNameMatcher;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.jspecify.annotations.Nullable;
 
-/** Converts rows to JSON objects where they are arguments of JSON functions, as in {@code json_agg(t)}, or are counted or tested for NULL. */
+/**
+ * Converts row constructors and the whole rows of tables where they are values. A row becomes a JSON object in a JSON function, as in
+ * {@code json_agg(t)}, and a {@code record} in a select list, a cast to text or {@code array_agg}. It can also be counted or tested for NULL.
+ */
 public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
     private static final Set<String> FUNCTIONS = Set.of("row_to_json", "to_json", "to_jsonb", "json_agg", "jsonb_agg",
             "json_build_object", "jsonb_build_object", "json_build_array", "jsonb_build_array", "json_object_agg",
             "jsonb_object_agg");
+
+    private static final Set<String> RECORD_FUNCTIONS = Set.of("array_agg", "cast as text", "cast as varchar");
 
     private final SqlValidatorScope scope;
 
@@ -44,6 +52,19 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
     /** Changes the clauses of a query whose FROM has been validated. */
     public static void convert(SqlSelect select, SqlValidator validator) {
         WholeRows rows = new WholeRows(validator.getWhereScope(select));
+        SqlNodeList items = select.getSelectList();
+        for (int i = 0; i < items.size(); i++) {
+            SqlNode item = items.get(i);
+            SqlNode record = SqlUtil.stripAs(item) instanceof SqlIdentifier name && name.isStar()
+                    ? null
+                    : rows.recordOf(SqlUtil.stripAs(item));
+            if (record != null) {
+                SqlNode label = item.getKind() == SqlKind.AS
+                        ? ((SqlCall) item).operand(1)
+                        : item instanceof SqlIdentifier ? item : new SqlIdentifier("row", item.getParserPosition());
+                items.set(i, SqlStdOperatorTable.AS.createCall(item.getParserPosition(), record, label));
+            }
+        }
         for (SqlNode clause : new SqlNode[]{select.getSelectList(), select.getWhere(), select.getGroup(),
                 select.getHaving(), select.getOrderList()}) {
             if (clause != null) {
@@ -61,6 +82,12 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
             SqlNode test = nullTest(call, name);
             if (test != null) {
                 call.setOperand(0, test);
+            }
+        }
+        if (call.operandCount() == 1 && RECORD_FUNCTIONS.contains(Trees.name(call))) {
+            SqlNode record = recordOf(call.operand(0));
+            if (record != null) {
+                call.setOperand(0, record);
             }
         }
         if (FUNCTIONS.contains(Trees.name(call))) {
@@ -99,6 +126,35 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
         boolean isNull = call.getKind() == SqlKind.IS_NULL;
         return new SqlCase(position, null, SqlNodeList.of(all), SqlNodeList.of(isNull ? none : some),
                 isNull ? some : none);
+    }
+
+    /** Returns the {@code record} for a row constructor or a table's name, or null for any other expression. */
+    private @Nullable SqlNode recordOf(SqlNode operand) {
+        if (operand instanceof SqlIdentifier name && name.isSimple() && mayBeValue(name)) {
+            return null;
+        }
+        if (!(objectOf(operand) instanceof SqlCall object)) {
+            return null;
+        }
+        List<SqlNode> operands = new ArrayList<>(object.getOperandList());
+        if (operand instanceof SqlCall row) {
+            for (int i = 0; i < row.operandCount(); i++) {
+                operands.set(2 * i + 2, Objects.requireNonNullElse(recordOf(row.operand(i)), row.operand(i)));
+            }
+        }
+        return new TypedCall("nokv_record", RowValues::resolve).createCall(object.getParserPosition(), operands);
+    }
+
+    /** Returns whether a name can be a column of this or an outer query, or a function without parentheses. Either hides a table. */
+    private boolean mayBeValue(SqlIdentifier name) {
+        SqlValidator validator = scope.getValidator();
+        for (SqlValidatorScope each = scope; each instanceof DelegatingScope inner; each = inner.getParent()) {
+            if (!each.findQualifyingTableNames(name.getSimple(), name, validator.getCatalogReader().nameMatcher())
+                    .isEmpty()) {
+                return true;
+            }
+        }
+        return NamespaceTable.isColumn(name.getSimple()) || validator.makeNullaryCall(name) != null;
     }
 
     private @Nullable SqlNode objectOf(SqlNode operand) {

@@ -37,6 +37,12 @@ public final class DatasetFunctions {
                 v -> Hashes.jenkins((String) v[0], Values.whole(v[1])));
         table.add("RANDOM", Signature
                 .of(DOUBLE, List.of(), Computed.ofSession("RANDOM", (_, frame) -> random(frame).next())).asTotal());
+        for (Column.Type type : List.of(Column.Type.INTEGER, BIGINT)) {
+            table.add("RANDOM", Signature.of(type, List.of(type, type), Computed.ofSession("RANDOM", (v, frame) -> {
+                long value = between(Values.whole(v[0]), Values.whole(v[1]), random(frame));
+                return type == BIGINT ? (Object) value : (Object) (int) value;
+            })).asTotal());
+        }
         table.add("SETSEED", Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
             double seed = ((Number) v[0]).doubleValue();
             if (Double.isNaN(seed) || Math.abs(seed) > 1) {
@@ -57,6 +63,21 @@ public final class DatasetFunctions {
 
     static SessionRandom random(Frame frame) {
         return ((Execution) frame).terms().workspace().random();
+    }
+
+    /** Returns a uniformly distributed integer within inclusive bounds. */
+    private static long between(long low, long high, SessionRandom random) {
+        if (low > high) {
+            throw SqlState.INVALID_PARAMETER
+                    .failure("the lower bound " + low + " of random is greater than the upper bound " + high);
+        }
+        long span = high - low;
+        long offset;
+        do {
+            long bits = (long) (random.next() * 0x1p32) << Integer.SIZE | (long) (random.next() * 0x1p32);
+            offset = span == 0 ? 0 : bits >>> Long.numberOfLeadingZeros(span);
+        } while (Long.compareUnsigned(offset, span) > 0);
+        return low + offset;
     }
 
     private static Expr pathMatches(List<Expr> operands) {

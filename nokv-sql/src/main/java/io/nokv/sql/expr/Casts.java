@@ -51,7 +51,9 @@ public final class Casts {
     }
 
     static boolean hasInstants(RelDataType type) {
-        return isInstant(type) || type.getComponentType() != null && hasInstants(type.getComponentType());
+        // A row may have an instant in any field.
+        return isInstant(type) || NamedType.idOf(type) == Column.Type.RECORD
+                || type.getComponentType() != null && hasInstants(type.getComponentType());
     }
 
     public static boolean isInstant(RelDataType type) {

@@ -13,6 +13,7 @@ import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.IntervalType;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.ObjectNameType;
+import io.nokv.sql.type.RecordType;
 import io.nokv.sql.type.UuidType;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ public final class DataTypes {
         add(new ScalarType(Column.Type.NULL, 25, -1));
         add(IntervalType.INSTANCE);
         add(UuidType.INSTANCE);
+        add(RecordType.INSTANCE);
         add(JsonType.JSON);
         add(JsonType.JSONB);
         add(new VectorType(Column.Type.INT2VECTOR, 22, new ArrayType(of(Column.Type.SMALLINT))));

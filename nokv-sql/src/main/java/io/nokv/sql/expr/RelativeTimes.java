@@ -33,7 +33,7 @@ public final class RelativeTimes {
     }
 
     /** Returns the absolute text for a relative one, and any other text unchanged. */
-    static String resolve(String text, long nowMillis, ZoneId zone) {
+    public static String resolve(String text, long nowMillis, ZoneId zone) {
         Matcher word = WORD.matcher(text);
         if (!word.matches()) {
             return text;

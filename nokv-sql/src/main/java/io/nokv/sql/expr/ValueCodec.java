@@ -12,6 +12,7 @@ import io.nokv.sql.json.JsonbTrees;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.ObjectNameType;
+import io.nokv.sql.type.RowValue;
 import io.nokv.sql.type.Uuid;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -57,6 +58,7 @@ public final class ValueCodec {
     /** A jsonb value that is read without parsing. Release 0.3.0 cannot read it, so it is only written to temporary files. */
     private static final int JSONB_TREE = 15;
     private static final int UUID = 16;
+    private static final int RECORD = 17;
 
     private static final BitSet NO_FIELDS = new BitSet();
 
@@ -134,6 +136,14 @@ public final class ValueCodec {
             case Interval interval -> out.u8(INTERVAL).signedVarint(interval.months()).signedVarint(interval.days())
                     .signedVarint(interval.micros());
             case Uuid uuid -> out.u8(UUID).u64(uuid.high()).u64(uuid.low());
+            case RowValue row -> {
+                out.u8(RECORD).varint(row.fields().size());
+                for (RowValue.Field field : row.fields()) {
+                    writeText(out, field.name());
+                    writeText(out, field.type().id().name());
+                }
+                writeRow(out, row.values().toArray());
+            }
             case ArrayValue array -> {
                 writeText(out.u8(ARRAY), array.elementType().id().name());
                 out.varint(array.dimensions().size());
@@ -188,6 +198,7 @@ public final class ValueCodec {
             case ROW -> readRow(in);
             case INTERVAL -> new Interval((int) in.signedVarint(), (int) in.signedVarint(), in.signedVarint());
             case UUID -> new Uuid(in.u64(), in.u64());
+            case RECORD -> readRecord(in);
             case ARRAY -> readArray(in);
             case JSON -> readType(in).parse(readText(in), ZoneOffset.UTC);
             case JSONB_TREE -> {
@@ -202,6 +213,14 @@ public final class ValueCodec {
 
     private static DataType readType(ByteReader in) {
         return DataTypes.of(Column.Type.valueOf(readText(in)));
+    }
+
+    private static RowValue readRecord(ByteReader in) {
+        List<RowValue.Field> fields = new ArrayList<>();
+        for (int left = in.varint(in.remaining()); left > 0; left--) {
+            fields.add(new RowValue.Field(readText(in), readType(in)));
+        }
+        return new RowValue(fields, Arrays.asList(readRow(in)));
     }
 
     private static ArrayValue readArray(ByteReader in) {

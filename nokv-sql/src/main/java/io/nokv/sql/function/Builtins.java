@@ -1,6 +1,7 @@
 package io.nokv.sql.function;
 
 import io.nokv.sql.composite.CompositeFunctions;
+import io.nokv.sql.jsonpath.JsonPathFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.FunctionTable;
 
@@ -19,6 +20,7 @@ public final class Builtins {
         TimeOperators.register(table);
         TimeFunctions.register(table);
         CompositeFunctions.register(table);
+        JsonPathFunctions.register(table);
         return table;
     }
 }

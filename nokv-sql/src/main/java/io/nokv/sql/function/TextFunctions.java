@@ -21,6 +21,7 @@ import io.nokv.sql.typing.Signature;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,6 +42,19 @@ final class TextFunctions {
 
     private TextFunctions() {}
 
+    private static String normalized(String text, String form) {
+        for (Normalizer.Form known : Normalizer.Form.values()) {
+            if (known.name().equals(form)) {
+                // One character can decompose into 18, so the length is checked first.
+                if (text.length() > Texts.MAX_CHARS / (form.startsWith("NFK") ? 18 : 4)) {
+                    throw Texts.tooLong();
+                }
+                return Normalizer.normalize(text, known);
+            }
+        }
+        throw SqlState.INVALID_PARAMETER.failure("unknown normalization form").withHint("use NFC, NFD, NFKC or NFKD");
+    }
+
     static void register(FunctionTable table) {
         concatenation(table);
         letters(table);
@@ -49,6 +63,9 @@ final class TextFunctions {
         table.addTotal("ASCII", INTEGER, ONE, v -> text(v[0]).isEmpty() ? 0 : text(v[0]).codePointAt(0));
         table.addTotal("CHR", VARCHAR, List.of(INTEGER), v -> character(whole(v[0])));
         table.alias("CHR", "CHAR");
+        table.addTotal("NORMALIZE", VARCHAR, List.of(VARCHAR, VARCHAR), v -> normalized(text(v[0]), text(v[1])));
+        table.add("TO_NUMBER", Column.Type.DECIMAL, List.of(VARCHAR, VARCHAR),
+                v -> NumberParser.parse(text(v[0]), text(v[1])));
         table.addTotal("REPLACE", VARCHAR, THREE, v -> Texts.replace(text(v[0]), text(v[1]), text(v[2])));
         table.addTotal("TRANSLATE", VARCHAR, THREE, v -> translate(text(v[0]), text(v[1]), text(v[2])));
         table.addTotal("REVERSE", VARCHAR, ONE, v -> new StringBuilder(text(v[0])).reverse().toString());

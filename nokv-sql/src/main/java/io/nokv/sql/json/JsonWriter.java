@@ -6,6 +6,7 @@ import io.nokv.sql.array.ArrayValue.Dimension;
 import io.nokv.sql.array.CompositeLimit;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.RowValue;
 import java.time.ZoneId;
 import java.util.Iterator;
 import java.util.List;
@@ -47,6 +48,14 @@ public final class JsonWriter {
             case null -> raw("null");
             case JsonValue json -> raw(json.toString());
             case ArrayValue array -> array(array, ",");
+            case RowValue row -> {
+                raw("{");
+                for (int i = 0; i < row.fields().size(); i++) {
+                    RowValue.Field field = row.fields().get(i);
+                    raw(i == 0 ? "" : ",").string(field.name()).raw(":").value(row.values().get(i), field.type());
+                }
+                yield raw("}");
+            }
             case Boolean truth -> raw(truth.toString());
             case Number number when isNumeric(type.id())
                     && !(number instanceof Double real && !Double.isFinite(real)) ->

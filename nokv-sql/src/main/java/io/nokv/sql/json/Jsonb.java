@@ -117,22 +117,22 @@ public final class Jsonb implements JsonValue, Comparable<Jsonb> {
         }
     }
 
-    static Jsonb of(String text) {
+    public static Jsonb of(String text) {
         return new Jsonb(Kind.STRING, text, List.of(), List.of());
     }
 
-    static Jsonb of(boolean truth) {
+    public static Jsonb of(boolean truth) {
         return new Jsonb(Kind.BOOLEAN, truth, List.of(), List.of());
     }
 
-    static Jsonb of(BigDecimal number) {
+    public static Jsonb of(BigDecimal number) {
         if (number.scale() > MAX_FRACTION_DIGITS || (long) number.precision() - number.scale() > MAX_INTEGER_DIGITS) {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure("a JSON number is out of the range of NUMERIC");
         }
         return new Jsonb(Kind.NUMBER, number.scale() < 0 ? number.setScale(0) : number, List.of(), List.of());
     }
 
-    static Jsonb array(Collection<Jsonb> elements) {
+    public static Jsonb array(Collection<Jsonb> elements) {
         return new Jsonb(Kind.ARRAY, "", List.of(), List.copyOf(elements));
     }
 

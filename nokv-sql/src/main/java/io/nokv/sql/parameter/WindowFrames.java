@@ -3,6 +3,8 @@ package io.nokv.sql.parameter;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.row.Trees;
+import io.nokv.sql.typing.GroupsOffset;
 import io.nokv.sql.typing.TypedCall;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -141,12 +143,21 @@ final class WindowFrames {
     }
 
     private void validateRange(SqlCall bound, SqlNodeList order, SqlValidatorScope scope) {
-        if (order.size() != 1) {
+        boolean groups = Trees.name(bound.operand(0)).equals(GroupsOffset.NAME);
+        if (groups && order.isEmpty()) {
+            throw SqlState.WINDOWING_ERROR.failure("a GROUPS frame requires an ORDER BY clause");
+        }
+        if (!groups && order.size() != 1) {
             throw SqlState.WINDOWING_ERROR
                     .failure("RANGE with an offset requires exactly one ORDER BY column, not " + order.size());
         }
         if (hasColumn(bound)) {
-            throw SqlState.INVALID_COLUMN_REFERENCE.failure("the offset of a RANGE frame must not refer to columns");
+            throw SqlState.INVALID_COLUMN_REFERENCE
+                    .failure("the offset of a " + (groups ? "GROUPS" : "RANGE") + " frame must not refer to columns");
+        }
+        if (groups) {
+            validator.deriveType(scope, bound.operand(0));
+            return;
         }
         Column.Type key = DataTypes.of(validator.deriveType(scope, order.getFirst())).id();
         Column.Type expected = switch (key) {

@@ -32,6 +32,8 @@ public final class ColumnName {
                     || Trees.name(call).equals("nokv_typed_array") ->
                 "array";
             case SqlCall call when Trees.name(call).equals("nokv_unnest") -> "unnest";
+            case SqlCall call when Trees.name(call).equals("nokv_json_object") -> "json_object";
+            case SqlCall call when Trees.name(call).equals("nokv_filtered_array_agg") -> "array_agg";
             case SqlCall call when call.getKind() == SqlKind.OVER || call.getKind() == SqlKind.FILTER
                     || call.getKind() == SqlKind.WITHIN_GROUP ->
                 of(call.operand(0));

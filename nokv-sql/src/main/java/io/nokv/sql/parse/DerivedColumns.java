@@ -1,11 +1,13 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
@@ -42,6 +44,8 @@ final class DerivedColumns {
                 item.columnList = new SqlNodeList(places((SqlCall) item.query), item.getParserPosition());
             } else if (item.columnList == null) {
                 nameItems(item.query);
+            } else {
+                item.columnList.addAll(remainingNames(item.query, item.columnList));
             }
         }
     }
@@ -60,6 +64,13 @@ final class DerivedColumns {
                 }
                 named(call.operand(0));
             }
+            case SqlCall call when call.getKind() == SqlKind.AS -> {
+                List<SqlNode> operands = new ArrayList<>(call.getOperandList());
+                if (operands.addAll(
+                        remainingNames(call.operand(0), call.getOperandList().subList(2, call.operandCount())))) {
+                    return call.getOperator().createCall(call.getParserPosition(), operands);
+                }
+            }
             case SqlCall call when call.getKind() == SqlKind.LATERAL -> named(call.operand(0));
             case SqlCall call when call.isA(SqlKind.QUERY) -> nameItems(call);
             default -> {
@@ -67,6 +78,31 @@ final class DerivedColumns {
             }
         }
         return from;
+    }
+
+    /** Returns the names of the columns that a list of aliases does not cover, or nothing if they are not known before validation. */
+    private static List<SqlNode> remainingNames(SqlNode query, List<SqlNode> aliases) {
+        if (aliases.getFirst().toString().startsWith("nokv_")) {
+            // A generated list must cover all columns.
+            return List.of();
+        }
+        return switch (query) {
+            case SqlOrderBy ordered -> remainingNames(ordered.query, aliases);
+            case SqlWith with -> remainingNames(with.body, aliases);
+            case SqlCall call when call.isA(SqlKind.SET_QUERY) || call.getKind() == SqlKind.LATERAL ->
+                remainingNames(call.operand(0), aliases);
+            case SqlCall values when values.getKind() == SqlKind.VALUES ->
+                places(values).stream().skip(aliases.size()).toList();
+            case SqlSelect select when select.getSelectList().stream()
+                    .noneMatch(item -> ColumnName.expands(item)
+                            || Trees.name(item).equalsIgnoreCase(RowChoice.DISTINCT_ON)) ->
+                IntStream.range(aliases.size(), select.getSelectList().size()).<SqlNode>mapToObj(i -> {
+                    SqlNode item = select.getSelectList().get(i);
+                    String name = ColumnName.of(item.getKind() == SqlKind.AS ? ((SqlCall) item).operand(1) : item);
+                    return new SqlIdentifier(name == null ? "column" + (i + 1) : name, item.getParserPosition());
+                }).toList();
+            default -> List.of();
+        };
     }
 
     private static List<SqlNode> places(SqlCall values) {

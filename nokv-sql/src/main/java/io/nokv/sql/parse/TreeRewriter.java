@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.composite.ArrayExpressions;
+import io.nokv.sql.composite.RangeTests;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.pgcatalog.CatalogFunctions;
@@ -68,7 +69,7 @@ final class TreeRewriter extends SqlShuttle {
     /** @param declared the types that the client declared for the first parameters */
     TreeRewriter(List<Column.Type> declared) {
         compositeValues = List.of(call -> SetFunctions.rewrite(call, declared), ArrayExpressions::rewrite,
-                RowPredicates::rewrite, NullTests::counted);
+                RowPredicates::rewrite, NullTests::counted, RangeTests::rewrite);
     }
 
     /** 54001 when the tree is too deep. */

@@ -28,7 +28,8 @@ public final class TypeNames {
             Map.entry("float", SqlTypeName.FLOAT), Map.entry("float8", SqlTypeName.DOUBLE),
             Map.entry("numeric", SqlTypeName.DECIMAL),
             Map.entry("varchar", SqlTypeName.VARCHAR),
-            Map.entry("unknown", SqlTypeName.VARCHAR), Map.entry("bpchar", SqlTypeName.CHAR),
+            Map.entry("unknown", SqlTypeName.VARCHAR), Map.entry("jsonpath", SqlTypeName.VARCHAR),
+            Map.entry("bpchar", SqlTypeName.CHAR),
             Map.entry("char", SqlTypeName.CHAR), Map.entry("bytea", SqlTypeName.VARBINARY),
             Map.entry("binary", SqlTypeName.BINARY), Map.entry("date", SqlTypeName.DATE),
             Map.entry("time", SqlTypeName.TIME), Map.entry("timestamp", SqlTypeName.TIMESTAMP),
@@ -36,7 +37,7 @@ public final class TypeNames {
     /** PostgreSQL's types that NoKV lacks. */
     private static final Set<String> UNSUPPORTED = Set.of("xml", "money", "bit", "varbit", "timetz", "inet",
             "cidr", "macaddr", "macaddr8", "point", "line", "lseg", "box", "path", "polygon", "circle", "tsvector",
-            "tsquery", "jsonpath", "tid", "pg_lsn", "pg_snapshot", "txid_snapshot", "refcursor", "record", "int4range",
+            "tsquery", "tid", "pg_lsn", "pg_snapshot", "txid_snapshot", "refcursor", "record", "int4range",
             "int8range", "numrange", "tsrange", "tstzrange", "daterange", "int4multirange", "int8multirange",
             "nummultirange", "tsmultirange", "tstzmultirange", "datemultirange");
     private static final Set<String> OTHERS = Set.of("text", "oid", "interval", "json", "jsonb", "regclass", "regtype",

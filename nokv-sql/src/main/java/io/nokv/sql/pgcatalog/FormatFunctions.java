@@ -8,11 +8,15 @@ import static io.nokv.sql.api.Column.Type.VARCHAR;
 
 import com.google.common.collect.Iterables;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.DataType;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Operand;
@@ -55,12 +59,35 @@ final class FormatFunctions {
         table.add("PG_SIZE_PRETTY", Signature.of(VARCHAR, List.of(Column.Type.DOUBLE), Computed.strict("PG_SIZE_PRETTY",
                 v -> size(Casts.toDecimal(v[0])))).asTotal().asExtension());
         table.addTotal("PG_SIZE_BYTES", BIGINT, List.of(VARCHAR), v -> bytes((String) v[0]));
+        table.add("PG_INPUT_IS_VALID", Signature.of(BOOLEAN, List.of(VARCHAR, VARCHAR), Computed.ofSession(
+                "PG_INPUT_IS_VALID", (v, frame) -> isValidInput((String) v[0], (String) v[1], frame))).asTotal());
         table.add("FORMAT", (Rule) FormatFunctions::resolveFormat);
         table.add("PG_TYPEOF", (Rule) FormatFunctions::resolveTypeOf);
     }
 
     private static String nullable(@Nullable String text) {
         return text == null ? "NULL" : Identifiers.literal(text);
+    }
+
+    private static boolean isValidInput(String text, String typeName, Frame frame) {
+        DataType type = CatalogType.parse(typeName).map(known -> DataTypes.ofOid((int) known.oid())).orElseThrow(
+                () -> SqlState.UNDEFINED_OBJECT.failure("type \"" + Casts.shorten(typeName) + "\" does not exist"));
+        if (typeName.contains("(") || type.id().isObjectName() || type.id().hasObjectNames()) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure("pg_input_is_valid does not support the type " + Casts.shorten(typeName))
+                    .withHint("use a type of values, without a length or precision");
+        }
+        try {
+            type.parse(RelativeTimes.appliesTo(type.id())
+                    ? RelativeTimes.resolve(text, frame.nowMillis(), frame.zone())
+                    : text, frame.zone());
+            return true;
+        } catch (SqlFailure e) {
+            if (!e.sqlState().startsWith("22")) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Switches to the next unit at ten of it. */

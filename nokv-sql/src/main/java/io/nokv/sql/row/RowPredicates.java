@@ -10,11 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.fun.SqlBetweenOperator;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,10 @@ public final class RowPredicates {
         }
         SqlParserPos position = call.getParserPosition();
         SqlOperator operator = call.getOperator();
+        if (call.isA(SqlKind.BINARY_COMPARISON) && call.operandCount() == 2 && call.operand(1).isA(SqlKind.QUERY)
+                && left.getOperandList().stream().allMatch(RowPredicates::isPlain)) {
+            return withSubquery(operator, left, call.operand(1));
+        }
         return switch (call.getKind()) {
             case IS_NULL, IS_NOT_NULL -> Trees.join(AND, position,
                     left.getOperandList().stream().map(field -> operator.createCall(position, field)).toList());
@@ -43,10 +50,31 @@ public final class RowPredicates {
         };
     }
 
+    /** Returns whether a field means the same inside a subquery, which an aggregate or a window function does not. */
+    private static boolean isPlain(SqlNode field) {
+        return !(field instanceof SqlCall call) || (call.getKind() == SqlKind.CAST && isPlain(call.operand(0)));
+    }
+
+    /** Moves the comparison into a scalar subquery, which is NULL for no row and fails for several. */
+    private static SqlNode withSubquery(SqlOperator comparison, SqlCall row, SqlNode query) {
+        SqlParserPos position = row.getParserPosition();
+        List<SqlNode> alias = new ArrayList<>(List.of(query, new SqlIdentifier("nokv_compared", position)));
+        List<SqlNode> columns = new ArrayList<>();
+        for (int i = 0; i < row.operandCount(); i++) {
+            alias.add(new SqlIdentifier("nokv_field_" + i, position));
+            columns.add(new SqlIdentifier("nokv_field_" + i, position));
+        }
+        return new SqlSelect(position, null,
+                SqlNodeList.of(
+                        comparison.createCall(position, row, SqlStdOperatorTable.ROW.createCall(position, columns))),
+                SqlStdOperatorTable.AS.createCall(position, alias), null, null, null, null, null, null, null, null,
+                null);
+    }
+
     private static List<SqlNode> fields(SqlNode row, SqlCall other) {
         if (row.isA(SqlKind.QUERY)) {
             throw SqlState.NOT_SUPPORTED.failure(
-                    "a comparison of a row with a subquery is not supported").withHint(
+                    "a row with computed fields cannot be compared with a subquery").withHint(
                             "use IN, as in (a, b) IN"
                                     + " (SELECT ...)");
         }

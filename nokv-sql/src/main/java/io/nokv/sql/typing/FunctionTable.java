@@ -22,6 +22,7 @@ public final class FunctionTable {
         this.dialect = dialect;
         ComparisonRules.register(this);
         ConditionalRules.register(this);
+        GroupsOffset.register(this);
     }
 
     public Dialect dialect() {

@@ -36,7 +36,7 @@ public final class SetFunctions {
         Map<String, List<String>> columns = new HashMap<>();
         for (String name : List.of("unnest", "generate_series", "generate_subscripts", "string_to_table",
                 "regexp_split_to_table", "regexp_matches", "json_object_keys", "jsonb_object_keys",
-                "pg_partition_ancestors")) {
+                "jsonb_path_query", "pg_partition_ancestors")) {
             columns.put(name, List.of());
         }
         for (String type : List.of("json", "jsonb")) {
@@ -170,7 +170,8 @@ public final class SetFunctions {
         return parameter.getIndex() < declared.size() ? declared.get(parameter.getIndex()) : Column.Type.NULL;
     }
 
-    static List<String> columnsOf(SqlCall function) {
+    /** Returns the names of a function's columns, or nothing if it has no named ones. */
+    public static List<String> columnsOf(SqlCall function) {
         return COLUMNS.getOrDefault(functionName(function), List.of());
     }
 

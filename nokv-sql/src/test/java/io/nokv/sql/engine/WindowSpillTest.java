@@ -47,6 +47,7 @@ final class WindowSpillTest {
                     + " FROM $ WINDOW w AS (PARTITION BY part ORDER BY t ROWS BETWEEN 9 PRECEDING AND 2 FOLLOWING)",
             "count(t) OVER (ORDER BY k RANGE BETWEEN 300 PRECEDING AND 5 FOLLOWING),"
                     + " sum(k) OVER (ORDER BY t ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING) FROM $",
+            "count(t) OVER (ORDER BY k GROUPS BETWEEN 300 PRECEDING AND 5 FOLLOWING) FROM $",
             "row_number() OVER (), row_number() OVER (ORDER BY k), lag(t) OVER (PARTITION BY part) FROM (SELECT * FROM $ ORDER BY t) s"})
     void aSpilledWindowGivesTheSameRows(String select) {
         String query = "SELECT i, t, " + select.replace("$", ROWS);

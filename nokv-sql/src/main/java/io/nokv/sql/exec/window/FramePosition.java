@@ -30,6 +30,8 @@ final class FramePosition {
     private int start;
     private int end;
     private boolean hasFrame;
+    /** The numbers of peer groups before the start and before the end of a GROUPS frame. */
+    private final long[] groupsBefore = new long[2];
 
     FramePosition(Window.Group group, PartitionRows rows, Execution x) {
         this.group = group;
@@ -106,7 +108,11 @@ final class FramePosition {
             case START -> 0;
             case END -> rows.size();
             case CURRENT -> byRows ? index + (isStart ? 0 : 1) : peerEdge(isStart);
-            case BEFORE, AFTER -> byRows ? rowsEdge(bound, isStart) : rangeEdge(bound, isStart);
+            case BEFORE,
+                    AFTER ->
+                byRows
+                        ? rowsEdge(bound, isStart)
+                        : group.frame().keyType() == null ? groupsEdge(bound, isStart) : rangeEdge(bound, isStart);
         };
     }
 
@@ -118,6 +124,23 @@ final class FramePosition {
         long count = Math.min(Integer.MAX_VALUE, ((Number) offset(bound, Column.Type.BIGINT)).longValue());
         long at = index + (bound.edge() == Window.Edge.BEFORE ? -count : count) + (isStart ? 0 : 1);
         return Math.clamp(at, 0, rows.size());
+    }
+
+    /** Moves an edge forward by whole groups of peers. */
+    private int groupsEdge(Window.Bound bound, boolean isStart) {
+        long count = Math.min(Integer.MAX_VALUE, ((Number) offset(bound, Column.Type.BIGINT)).longValue());
+        long wanted = peerGroup() + (bound.edge() == Window.Edge.BEFORE ? -count : count) - (isStart ? 1 : 0);
+        int side = isStart ? 0 : 1;
+        int pointer = isStart ? START_POINTER : END_POINTER;
+        int at = isStart ? start : end;
+        for (; at < rows.size() && groupsBefore[side] < wanted; groupsBefore[side]++) {
+            Object[] first = rows.get(pointer, at);
+            do {
+                x.tick();
+                at++;
+            } while (at < rows.size() && group.order().compare(first, rows.get(pointer, at)) == 0);
+        }
+        return at;
     }
 
     /** Finds an edge by moving forward from that of an earlier row. The offset is the same for all rows. */

@@ -35,8 +35,8 @@ public final class Window implements Operator {
     public record Bound(Edge edge, Expr offset) {}
 
     /**
-     * @param rows ROWS; else RANGE, whose current row are all rows that are equal in the order
-     * @param keyType the type of the only sort key, if the frame is a RANGE with an offset; otherwise null
+     * @param rows ROWS; else RANGE or GROUPS, whose current row are all rows that are equal in the order
+     * @param keyType the type of the only sort key, if the frame is a RANGE with an offset; otherwise null, and an offset counts rows or groups
      */
     public record Frame(boolean rows, Bound low, Bound high, Column.Type keyType) {}
 

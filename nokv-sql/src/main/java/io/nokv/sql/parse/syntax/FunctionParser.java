@@ -33,6 +33,10 @@ final class FunctionParser {
     private static final Set<String> UNORDERED = Set.of("count", "sum", "avg", "min", "max", "bool_and", "bool_or",
             "every");
 
+    /** Further aggregates that skip the rows in which their first argument is NULL. */
+    private static final Set<String> SKIPPING_NULLS = Set.of("string_agg", "stddev", "stddev_pop", "stddev_samp",
+            "variance", "var_pop", "var_samp", "bit_and", "bit_or");
+    private static final Set<String> RANKINGS = Set.of("rank", "dense_rank", "percent_rank", "cume_dist");
     private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
 
     private final TokenStream in;
@@ -160,6 +164,9 @@ final class FunctionParser {
             call = withinDistinct(function, keys, in.span(start));
         }
         if (in.acceptUnlisted("WITHIN", "GROUP", "(")) {
+            if (RANKINGS.contains(Trees.name(function))) {
+                throw in.unsupported(Trees.name(function) + " with WITHIN GROUP", start);
+            }
             SqlNodeList order = queries.orderBy();
             in.expect(")");
             call = SqlStdOperatorTable.WITHIN_GROUP.createCall(in.span(start), call, order);
@@ -207,8 +214,17 @@ final class FunctionParser {
     /** Replaces the argument by NULL in the rows that fail {@code condition}. The planner has no filters for window functions. */
     private SqlNode filteredWindowAggregate(SqlNode function, SqlNode condition) {
         SqlParserPos pos = function.getParserPosition();
-        if (!(function instanceof SqlCall call) || call.operandCount() != 1
-                || !UNORDERED.contains(call.getOperator().getName().toLowerCase(Locale.ROOT))) {
+        String name = Trees.name(function);
+        if (name.equals("array_agg") && function instanceof SqlCall all && all.operandCount() == 1
+                && !isDistinct(all)) {
+            // It keeps NULLs, so it evaluates the filter itself.
+            return Calls.function("nokv_filtered_array_agg", pos,
+                    SqlCase.createSwitched(pos, null, SqlNodeList.of(Trees.copy(condition)),
+                            SqlNodeList.of(all.<SqlNode>operand(0)), null),
+                    SqlStdOperatorTable.IS_TRUE.createCall(pos, condition));
+        }
+        if (!(function instanceof SqlCall call) || call.operandCount() == 0
+                || !(UNORDERED.contains(name) || SKIPPING_NULLS.contains(name))) {
             throw in.unsupported("FILTER with this window function", pos);
         }
         SqlNode value = ColumnName.isStar(call.operand(0)) ? SqlLiteral.createExactNumeric("1", pos) : call.operand(0);

@@ -65,7 +65,9 @@ final class KeywordFunctions {
             case "ceil", "ceiling" -> at -> rounded(SqlStdOperatorTable.CEIL, at);
             case "timestampadd" -> at -> withUnit(SqlStdOperatorTable.TIMESTAMP_ADD, at);
             case "timestampdiff" -> at -> withUnit(SqlStdOperatorTable.TIMESTAMP_DIFF, at);
-            case "treat", "normalize", "try_cast", "safe_cast", "xmlconcat", "xmlelement", "xmlexists", "xmlforest",
+            case "normalize" -> this::normalize;
+            case "json_object" -> this::jsonObject;
+            case "treat", "try_cast", "safe_cast", "xmlconcat", "xmlelement", "xmlexists", "xmlforest",
                     "xmlparse", "xmlpi", "xmlroot", "xmlserialize", "json_exists", "json_query", "json_value",
                     "json_serialize", "json_objectagg", "json_arrayagg" ->
                 throw in.unsupported(name.toUpperCase(Locale.ROOT), start);
@@ -99,6 +101,38 @@ final class KeywordFunctions {
         TypeName type = types.type();
         in.expect(",");
         return TypeNames.cast(expressions.expression(), type, start);
+    }
+
+    private SqlNode normalize(SqlParserPos start) {
+        SqlNode text = expressions.expression();
+        String form = "NFC";
+        if (in.accept(",")) {
+            if (!Set.of("NFC", "NFD", "NFKC", "NFKD").contains(in.key())) {
+                throw in.error("NFC, NFD, NFKC or NFKD");
+            }
+            form = in.next().key();
+        }
+        return Calls.function("normalize", start, text, SqlLiteral.createCharString(form, start));
+    }
+
+    /** Reads PostgreSQL's arrays, or the standard's {@code key: value} pairs. */
+    private SqlNode jsonObject(SqlParserPos start) {
+        List<SqlNode> arguments = new ArrayList<>();
+        boolean pairs = true;
+        while (!in.is(")") && (arguments.isEmpty() || in.accept(","))) {
+            arguments.add(expressions.expression());
+            pairs &= arguments.size() > 1 || in.is(":") || in.is("VALUE");
+            if (pairs) {
+                if (!in.accept("VALUE")) {
+                    in.expect(":");
+                }
+                arguments.add(expressions.expression());
+            }
+        }
+        if (JSON_CLAUSES.contains(in.key())) {
+            throw in.unsupported("this clause of JSON_OBJECT");
+        }
+        return Calls.function(pairs ? "nokv_json_object" : "json_object", start, arguments.toArray(SqlNode[]::new));
     }
 
     private SqlNode extract(SqlParserPos start) {

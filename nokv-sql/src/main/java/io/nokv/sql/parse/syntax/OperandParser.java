@@ -2,6 +2,7 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.TypeName;
+import io.nokv.sql.unnest.SetFunctions;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -85,6 +86,9 @@ final class OperandParser {
 
     private SqlNode field(SqlNode row) {
         SqlParserPos position = in.next().position();
+        if (in.is("*") && row instanceof SqlCall call && SetFunctions.columnsOf(call).size() > 1 && in.endsItem(1)) {
+            return SqlStdOperatorTable.DOT.createCall(position, row, SqlIdentifier.star(in.next().position()));
+        }
         if (in.is("*")) {
             throw in.unsupported("(expression).*", position);
         }

@@ -1,10 +1,15 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.ColumnName;
 import io.nokv.sql.parse.RowChoice;
+import io.nokv.sql.row.Trees;
+import io.nokv.sql.unnest.SetFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.sql.SqlByRewriter;
+import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
@@ -89,7 +94,17 @@ final class SelectParser {
 
     /** Reads a select list, or the list of RETURNING. */
     List<SqlNode> items() {
-        return in.list(this::item);
+        List<SqlNode> items = new ArrayList<>();
+        for (SqlNode item : in.list(this::item)) {
+            if (item instanceof SqlCall all && all.getKind() == SqlKind.DOT && ColumnName.isStar(all.operand(1))) {
+                SqlParserPos position = all.getParserPosition();
+                SetFunctions.columnsOf(all.operand(0)).forEach(column -> items.add(SqlStdOperatorTable.DOT
+                        .createCall(position, Trees.copy(all.operand(0)), new SqlIdentifier(column, position))));
+            } else {
+                items.add(item);
+            }
+        }
+        return items;
     }
 
     private SqlNode item() {

@@ -1,5 +1,7 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.typing.GroupsOffset;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
@@ -41,18 +43,20 @@ final class WindowParser {
         }
         in.couldBe("ORDER");
         SqlNodeList order = in.is("ORDER") ? queries.orderBy() : SqlNodeList.EMPTY;
-        if (in.is("GROUPS")) {
-            throw in.unsupported("a GROUPS frame");
+        // Calcite has no GROUPS. Such a frame differs from a RANGE only in its offsets, which get a mark.
+        boolean groups = in.accept("GROUPS");
+        if (groups && base == null && order.isEmpty()) {
+            throw SqlState.WINDOWING_ERROR.failure("a GROUPS frame requires an ORDER BY clause", start);
         }
-        boolean rows = in.accept("ROWS");
+        boolean rows = !groups && in.accept("ROWS");
         SqlNode lower = null;
         SqlNode upper = null;
-        if (rows || in.accept("RANGE")) {
+        if (groups || rows || in.accept("RANGE")) {
             boolean between = in.accept("BETWEEN");
-            lower = bound();
+            lower = bound(groups);
             if (between) {
                 in.expect("AND");
-                upper = bound();
+                upper = bound(groups);
             }
             if (in.accept("EXCLUDE") && !in.accept("NO", "OTHERS")) {
                 throw in.is("CURRENT") || in.is("GROUP") || in.is("TIES")
@@ -70,12 +74,15 @@ final class WindowParser {
                 partial, SqlWindow.createExcludeNoOthers(start), in.span(start));
     }
 
-    private SqlNode bound() {
+    private SqlNode bound(boolean groups) {
         SqlParserPos start = in.position();
         if (in.accept("CURRENT", "ROW")) {
             return SqlWindow.createCurrentRow(in.span(start));
         }
         SqlNode offset = in.accept("UNBOUNDED") ? null : expressions.expression();
+        if (groups && offset != null) {
+            offset = Calls.function(GroupsOffset.NAME, start, offset);
+        }
         if (in.accept("PRECEDING")) {
             return offset == null
                     ? SqlWindow.createUnboundedPreceding(start)

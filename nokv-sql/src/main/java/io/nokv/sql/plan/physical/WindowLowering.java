@@ -11,6 +11,7 @@ import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.spill.ExternalWindow;
 import io.nokv.sql.spill.Spilling;
 import io.nokv.sql.type.NamedType;
+import io.nokv.sql.typing.GroupsOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -97,9 +98,9 @@ final class WindowLowering {
                 .toList();
     }
 
-    /** Returns the type of the sort key of a RANGE frame with an offset, and null for other frames. */
+    /** Returns the type of the sort key of a RANGE frame with an offset, and null for other frames, including GROUPS. */
     private static Column.Type keyType(LogicalWindow.Group group, LogicalWindow window) {
-        return group.isRows || offsets(group).isEmpty()
+        return group.isRows || offsets(group).stream().allMatch(offset -> GroupsOffset.isMarked(offset.getType()))
                 ? null
                 : NamedType.idOf(window.getInput().getRowType().getFieldList()
                         .get(group.orderKeys.getKeys().getFirst()).getType());

@@ -61,7 +61,6 @@ class StatementParserTest {
             DELETE FROM t WHERE CURRENT OF c => WHERE CURRENT OF
             SELECT * FROM ROWS FROM (f(), g()) => ROWS FROM
             SELECT * FROM f() AS x (a int) => a column definition list
-            SELECT sum(a) OVER (ORDER BY a GROUPS 1 PRECEDING) FROM t => a GROUPS frame
             SELECT a COLLATE "de_DE" => COLLATE "de_DE"
             SELECT a::inet => type inet
             SELECT B'01' => a bit string

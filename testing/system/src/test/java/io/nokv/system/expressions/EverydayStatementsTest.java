@@ -11,6 +11,7 @@ import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -183,17 +185,48 @@ final class EverydayStatementsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"changes-in-with", "merge", "temporary-tables", "aggregates", "jobs", "values"})
+    @ValueSource(strings = {"changes-in-with", "merge", "temporary-tables", "aggregates", "jobs", "values",
+            "less-common"})
     void statementsMeanWhatTheyMeanInPostgres(String script) throws IOException {
         List<String> differences = new ArrayList<>();
-        try (InputStream in = getClass().getResourceAsStream("/everyday/" + script + ".sql")) {
-            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(each -> !each.isBlank() && !each.startsWith("--")).toList()) {
-                everywhere("BEGIN");
-                differences.add(difference(line));
-                everywhere("ROLLBACK");
-            }
+        for (String line : linesOf(script)) {
+            everywhere("BEGIN");
+            differences.add(difference(line));
+            everywhere("ROLLBACK");
         }
         assertEquals("", differences.stream().filter(Objects::nonNull).collect(Collectors.joining("\n")));
+    }
+
+    /** A line fails this test when NoKV starts to agree with PostgreSQL, so that the manual lists no difference that is gone. */
+    @Test
+    void theManualListsEachIntendedDifference() throws IOException {
+        String manual = (Files.readString(SourceTree.resolve("docs/reference/sql/compatibility.md"))
+                + Files.readString(SourceTree.resolve("docs/reference/sql/statements.md"))).replaceAll("\\s+", " ");
+        List<String> problems = new ArrayList<>();
+        for (String line : linesOf("differences")) {
+            String[] fields = line.split(" \\| ", 3);
+            List<String> outcomes = List.of();
+            everywhere("BEGIN");
+            for (String sql : fields[2].split("; ", -1)) {
+                outcomes = Stream.of(run(postgres, sql), run(wire, sql), overJdbc(sql))
+                        .map(result -> result.failed() ? result.state() : "accepted").toList();
+            }
+            everywhere("ROLLBACK");
+            if (outcomes.getFirst().equals(fields[0])
+                    || !outcomes.subList(1, 3).equals(List.of(fields[0], fields[0]))) {
+                problems.add(line + "\n  in PostgreSQL, NoKV and over JDBC: " + outcomes);
+            }
+            if (!manual.contains(fields[1])) {
+                problems.add(line + "\n  is not in the manual");
+            }
+        }
+        assertEquals("", String.join("\n", problems));
+    }
+
+    private static List<String> linesOf(String script) throws IOException {
+        try (InputStream in = EverydayStatementsTest.class.getResourceAsStream("/everyday/" + script + ".sql")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
+                    .filter(each -> !each.isBlank() && !each.startsWith("--")).toList();
+        }
     }
 }
