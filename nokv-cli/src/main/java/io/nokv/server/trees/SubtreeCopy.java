@@ -57,6 +57,7 @@ public final class SubtreeCopy {
         entry.set(EntryField.CTIME, attributes.ctimeNs());
         entry.set(EntryField.LIMIT_BYTES, node.limitBytes());
         entry.set(EntryField.LIMIT_INODES, node.limitInodes());
+        entry.setFacts(attributes.facts());
         if (attributes.linkCount() > 1) {
             entry.set(EntryField.INODE, attributes.inode());
         }

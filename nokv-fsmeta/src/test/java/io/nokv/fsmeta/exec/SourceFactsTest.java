@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,14 +54,14 @@ class SourceFactsTest {
     /** Makes a transaction with this many writes a large one. */
     private static final int BUFFERED_WRITES = 64;
 
-    private final NamespaceUnderTest fs = NamespaceUnderTest.open(
+    private NamespaceUnderTest fs = NamespaceUnderTest.open(
             ports -> TestStore.openStaging(ports, BUFFERED_WRITES),
             ExecutorOptions.DEFAULT.withTrashMillis(1L << 50).withTotals(new TotalsOptions(8, 5_000, 1_000, 2, 100)));
 
     @AfterEach
     void close() {
-        try (fs) {
-            assertEquals(List.of(), WalkedTotals.findings(fs.runner));
+        try (NamespaceUnderTest closed = fs) {
+            assertEquals(List.of(), WalkedTotals.findings(closed.runner));
         }
     }
 
@@ -109,9 +110,23 @@ class SourceFactsTest {
                         .with(Mutation.SetAttrOption.REFRESH))));
     }
 
+    @Test
+    @Tag(Tier.SYSTEM)
+    void aRefreshConflictsInTheSameCasesOnThePostgresStore() {
+        NamespaceUnderTest other = TestStore.POSTGRES.namespace();
+        fs.close();
+        fs = other;
+        commitDespiteRefreshes(3);
+        conflictDespiteRefreshes();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3 * BUFFERED_WRITES})
     void aRefreshFailsNoTransaction(int files) {
+        commitDespiteRefreshes(files);
+    }
+
+    private void commitDespiteRefreshes(int files) {
         long directory = fs.mkdir(ROOT, "d");
         List<Long> inodes = new ArrayList<>(List.of(directory, file(directory, "linked")));
         fs.link(inodes.getLast(), directory, "other");
@@ -138,6 +153,10 @@ class SourceFactsTest {
 
     @Test
     void aRefreshHidesNoConflict() {
+        conflictDespiteRefreshes();
+    }
+
+    private void conflictDespiteRefreshes() {
         long file = file(ROOT, "f");
         List<LongFunction<Mutation>> others = List.of(
                 inode -> new Mutation.SetAttr(MOUNT, inode, 0600, null, null, null, null, null, null),

@@ -85,6 +85,19 @@ public final class PathEntry {
         given &= ~(1 << index);
     }
 
+    /** Gives the entry those of the facts that are known. */
+    public void setFacts(SourceFacts facts) {
+        ownerName = facts.ownerName();
+        groupName = facts.groupName();
+        if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
+            set(EntryField.ALLOCATED_BYTES, facts.allocatedBytes());
+        }
+        if (facts.inode() != 0) {
+            set(EntryField.SOURCE_INODE, facts.inode());
+            set(EntryField.SOURCE_BIRTH, facts.birthNs());
+        }
+    }
+
     public boolean isDirectory() {
         return type == FileType.DIRECTORY;
     }

@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
@@ -166,6 +167,36 @@ class BackupTest {
     private Path part(String end) throws IOException {
         try (var parts = Files.list(directory.resolve("backups/parts"))) {
             return parts.filter(part -> part.toString().endsWith(end)).findFirst().orElseThrow();
+        }
+    }
+
+    @Test
+    void theFactsOfASourceAndRefreshedAccessTimesAreRestored() throws Exception {
+        SourceFacts facts = new SourceFacts(4_096, "alice", "staff", 77, 1_700_000_000_000_000_000L);
+        Path data = directory.resolve("data");
+        try (Database database = Database.open(data, DatabaseOptions.defaults())) {
+            Namespace namespace = database.namespace();
+            Entry tree = make(namespace, Namespace.ROOT_INODE, "tree", NewInode.directory(0755).withFacts(facts));
+            make(namespace, tree.inode(), "created", NewInode.file(0644).withFacts(facts));
+            Entry refreshed = make(namespace, tree.inode(), "refreshed", NewInode.file(0644));
+            namespace.apply(Mutation.SetAttr.refresh("default", refreshed.inode(), 5L, facts), null);
+        }
+        backup("--data", data.toString());
+        String backups = directory.resolve("backups").toString();
+        Path restored = directory.resolve("restored");
+        nokv("restore", backups, "--data", restored.toString()).expect(0);
+        nokv("restore", backups, "--path", "/tree", "--to", "/copy", "--data", restored.toString()).expect(0);
+        try (Database database = Database.open(restored, DatabaseOptions.defaults())) {
+            Namespace namespace = database.namespace();
+            for (String name : List.of("tree", "copy")) {
+                Entry tree = namespace.lookup("default", Namespace.ROOT_INODE, FileName.of(name), 0);
+                List<Entry> files = namespace.readDirPlus("default", tree.inode(), null, 9, 0).entries();
+                assertEquals(List.of(facts, facts, facts), List.of(tree.attributes().facts(),
+                        files.getFirst().attributes().facts(), files.getLast().attributes().facts()), name);
+                assertEquals(5, files.getLast().attributes().atimeNs(), name);
+                assertEquals(3 * facts.allocatedBytes(), namespace.du("default", tree.inode(), 0).allocatedBytes());
+            }
+            assertTrue(database.check(finding -> fail(finding.toString())).clean());
         }
     }
 

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.cli.CapturedRun;
@@ -91,6 +92,8 @@ class ClusterBackupTest {
             ClusterNode follower = cluster.follower();
             ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
             awaitOpen(cluster);
+            client.apply(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("imported"),
+                    NewInode.file(0644).withFacts(new SourceFacts(4_096, "alice", "staff", 77, 1))), null);
             AtomicBoolean stop = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 for (int i = 0; !stop.get(); i++) {
@@ -112,6 +115,7 @@ class ClusterBackupTest {
         }
         backups.add(backup("--data", directory.resolve("n" + stopped).toString()));
         for (int i = 0; i < backups.size(); i++) {
+            assertTrue(expected.get(i).contains("\"allocated_bytes\":4096"), "the export has the source's facts");
             assertEquals(expected.get(i), restored(backups.get(i)));
         }
     }

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.server.queue.QueueWorkers;
@@ -379,6 +384,34 @@ class SqlAtEveryNodeTest {
             }
         }
         assertEquals(said.get(0), said.get(1));
+    }
+
+    @Test
+    void aRefreshedAccessTimeFailsNoTransactionAtAnyNode() throws SQLException {
+        try (NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 8090)) {
+            for (ClusterNode node : List.of(cluster.node(cluster.leader()), cluster.follower())) {
+                List<Long> files = new ArrayList<>();
+                for (String name : List.of("read-labelled", "read-locked", "read-renamed")) {
+                    files.add(client.apply(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of(name),
+                            NewInode.file(0644)), null).entry().inode());
+                }
+                try (Connection c = connect(node); Statement s = c.createStatement()) {
+                    c.setAutoCommit(false);
+                    s.executeUpdate("INSERT INTO xattrs (inode, name, value) VALUES (" + files.getFirst()
+                            + ", 'user.label', 'a')");
+                    s.executeUpdate("UPDATE files SET path = '/read-moved' WHERE path = '/read-renamed'");
+                    files.forEach(file -> client.apply(Mutation.SetAttr.refresh("default", file, 1_000L, null), null));
+                    s.execute("SELECT inode FROM files WHERE path = '/read-locked' FOR UPDATE");
+                    files.forEach(file -> client.apply(Mutation.SetAttr.refresh("default", file, 2_000L, null), null));
+                    c.commit();
+                    assertEquals(1, client.listXattrs("default", files.getFirst(), 0).size());
+                    assertEquals(2_000, client.getAttr("default", files.get(1), 0).atimeNs());
+                    assertEquals(3, s.executeUpdate(
+                            "DELETE FROM files WHERE path IN ('/read-labelled', '/read-locked', '/read-moved')"));
+                    c.commit();
+                }
+            }
+        }
     }
 
     @Test
