@@ -156,11 +156,14 @@ final class DirectorySource implements TreeSource {
     }
 
     @Override
-    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how) {
+    public boolean displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
         MovedLabels moved = labels;
-        if (moved != null) {
-            moved.displace(path, stored, storedLabels, how);
-        }
+        return moved != null && moved.displace(path, stored, storedLabels, how, heir);
+    }
+
+    @Override
+    public boolean hasStableInodes(PathEntry entry) {
+        return entries.hasStableInodes(entry);
     }
 
     @Override

@@ -8,9 +8,11 @@ import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.OwnerNames;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
@@ -105,6 +107,14 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
     byte[] localPath(byte[] path) {
         byte[] top = options.source();
         return top.length > 0 && top[top.length - 1] == '/' ? Bytes.concat(top, path) : TreePaths.join(top, path);
+    }
+
+    /** Implements {@link io.nokv.load.tree.TreeSource#hasStableInodes}. It reads a directory, because the call would follow a symlink. */
+    boolean hasStableInodes(PathEntry entry) {
+        return FileSystems.hasStableInodes(
+                localPath(entry.isDirectory()
+                        ? entry.path
+                        : BytePaths.bytes(BytePaths.parent(BytePaths.of(entry.path)))));
     }
 
     String shown(byte[] path) {

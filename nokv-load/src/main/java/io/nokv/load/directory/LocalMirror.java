@@ -13,8 +13,8 @@ import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.follow.Problems;
 import io.nokv.load.input.InputException;
-import io.nokv.load.posix.AccessTimes;
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
@@ -35,7 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -81,7 +83,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final Problems problems;
     private final LoadOptions options;
     private final LoadCounters counters = new LoadCounters();
-    private final Posix posix = Posix.open();
+    private final Posix posix;
     private final ScanThreads threads;
     private final LocalEntries entries;
     private final MountPoints mounts;
@@ -91,6 +93,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final SharedNames links;
     private final Renames renames;
     private final RecentMoves recent;
+    private final Set<MovedLabels> unsettled = ConcurrentHashMap.newKeySet();
     private final @Nullable WatchTree watches;
     /** The new and the moved directories, which may have got entries before they were watched. */
     private final Sweep arrivals;
@@ -130,7 +133,14 @@ public final class LocalMirror implements Mirror, TreeSource {
     private long repaired;
 
     public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch) {
+        this(source, watching, context, scratch, Posix::open);
+    }
+
+    /** Creates a mirror whose threads each read the source through a result of {@code opener}. */
+    public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch,
+            Supplier<Posix> opener) {
         LoadOptions given = context.options();
+        this.posix = opener.get();
         this.source = source;
         this.context = context;
         this.scratch = scratch;
@@ -138,16 +148,13 @@ public final class LocalMirror implements Mirror, TreeSource {
         // No directory is pruned, but an entry replaces one of another type.
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
-        this.threads = new ScanThreads(source.scanThreads(), Posix::open);
+        this.threads = new ScanThreads(source.scanThreads(), opener);
         this.mounts = new MountPoints(context.memo());
         this.reader = new PathReader(source, entries, posix, threads, mounts, this::unreadable);
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
-        this.links = new SharedNames(edits, (path, file) -> {
-            FileStatus status = status(path);
-            return status != null && FileId.of(status).equals(file);
-        });
+        this.links = new SharedNames(edits, this::status);
         this.renames = new Renames(edits, this::status, watching == Watching.NONE);
-        this.recent = new RecentMoves(edits, scratch);
+        this.recent = new RecentMoves(edits, scratch, unsettled);
         this.arrivals = new Sweep(edits, this::names);
         this.comparison = new Sweep(edits, this::names);
         this.watches = watching == Watching.NONE ? null : new WatchTree(context.hints());
@@ -417,8 +424,9 @@ public final class LocalMirror implements Mirror, TreeSource {
         listed = Hints.NEVER;
         // The hints that are still being applied may have stored the new path of a file whose old path the comparison reaches first.
         long earlierMillis = TimeUnit.NANOSECONDS.toMillis(Hints.now() - Math.min(polled, pendingSince()));
-        labels = new MovedLabels(edits,
-                context.namespace().readVersion() - (earlierMillis << Identifiers.VERSION_LOGICAL_BITS), scratch);
+        labels = MovedLabels.ofComparison(edits,
+                context.namespace().readVersion() - (earlierMillis << Identifiers.VERSION_LOGICAL_BITS), scratch,
+                unsettled);
         hasFailed = false;
         counters.refreshesUnsupported = false;
         counters.unrefreshed.reset();
@@ -515,7 +523,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     private void checkAccessTimes() {
         lacksAccessTimes = Stream.concat(Stream.of(""), mounts.paths().stream())
-                .anyMatch(path -> AccessTimes.areDisabled(entries.localPath(BytePaths.bytes(path))));
+                .anyMatch(path -> FileSystems.lacksAccessTimes(entries.localPath(BytePaths.bytes(path))));
     }
 
     @Override
@@ -539,13 +547,17 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how) {
+    public boolean displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
         MovedLabels moved = labels;
         if (writeCause == Hints.NEVER && moved != null && moved.acceptsDepartures()) {
-            moved.displace(path, stored, storedLabels, how);
-        } else {
-            recent.displace(writeCause, path, stored, storedLabels, how);
+            return moved.displace(path, stored, storedLabels, how, heir);
         }
+        return recent.labelsFor(writeCause).displace(path, stored, storedLabels, how, heir);
+    }
+
+    @Override
+    public boolean hasStableInodes(PathEntry entry) {
+        return entries.hasStableInodes(entry);
     }
 
     @Override

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries labels across the moves that are not repeated as renames. It collects <em>departures</em>: the labelled entries whose paths are absent in the
  * source, or hold another file. At the end it finds the <em>arrivals</em>, which are the entries with the same {@link FileIdentity}, and moves the labels
- * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, so a crash loses no label. Thread-safe.
+ * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, and a comparison also keeps its
+ * {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
  */
 final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
@@ -43,19 +44,31 @@ final class MovedLabels implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int FILTER_BITS = 1 << 22;
     private static final Displacement[] DISPLACEMENTS = Displacement.values();
+    private static final Role[] ROLES = Role.values();
+
+    private enum Role {
+        ARRIVAL, DEPARTURE,
+        /** The departure of a file with the {@link InheritedLabels} of an earlier departure. */
+        SECOND_DEPARTURE
+    }
 
     /**
      * A departure or an arrival.
      *
      * @param how null for an arrival and for an absent path
+     * @param heir the inode that has the labels after a displacement; otherwise the same as {@code inode}
      * @param millis the time of an arrival's creation or last change; for a departure, the earliest such time that an arrival may have
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Candidate(byte[] key, boolean isArrival, @Nullable Displacement how, long millis, long inode,
-            FileType type, long ctimeNs, String path, List<Xattr> labels) {}
+    private record Candidate(byte[] key, Role role, @Nullable Displacement how, long millis, long inode, long heir,
+            FileType type, long ctimeNs, String path, List<Xattr> labels) {
+        boolean isArrival() {
+            return role == Role.ARRIVAL;
+        }
+    }
 
-    /** A change of the entry that is at a path in the end. */
-    private record AtPath(String path, Kind kind, Candidate departure) {}
+    /** A departure whose labels are adopted by the entry that is at a path in the end. */
+    private record AtPath(String path, Candidate departure) {}
 
     private final TreeEdits edits;
     private final long startMillis;
@@ -64,6 +77,9 @@ final class MovedLabels implements AutoCloseable {
     private final ExternalSorter unidentified;
     private final ExternalSorter kept;
     private final LabelChanges changes;
+    private final InheritedLabels inherited = new InheritedLabels();
+    private final DisplacedEntries displaced;
+    private final Set<MovedLabels> unsettled;
     /** The kinds of identity that departures have, and a hash filter of their source inodes. */
     private final Set<FileIdentity> identities = EnumSet.noneOf(FileIdentity.class);
     private final BitSet sourceInodes = new BitSet();
@@ -78,14 +94,40 @@ final class MovedLabels implements AutoCloseable {
     private boolean hasScanned;
     private boolean hasMatched;
 
-    /** @param version a version from before the first write; 0 if {@link #moveLabels} is given only entries that have just arrived */
-    MovedLabels(TreeEdits edits, long version, TemporarySpace scratch) {
+    /**
+     * @param version a version from before the first write; 0 if {@link #moveLabels} is given only entries that have just arrived
+     * @param unsettled the open instances for the same tree, which include this one until it is closed
+     */
+    MovedLabels(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled) {
         this.edits = edits;
+        this.displaced = new DisplacedEntries(edits);
+        this.unsettled = unsettled;
         this.identified = new ExternalSorter(scratch, SORT_BYTES);
         this.unidentified = new ExternalSorter(scratch, SORT_BYTES);
         this.kept = new ExternalSorter(scratch, SORT_BYTES);
         this.changes = new LabelChanges(edits, scratch);
         this.startMillis = millisOf(version);
+        unsettled.add(this);
+    }
+
+    /** Returns an instance for the comparison of a whole tree. It takes over the displaced entries of an interrupted one. */
+    static MovedLabels ofComparison(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled) {
+        MovedLabels labels = new MovedLabels(edits, version, scratch, unsettled);
+        try {
+            labels.resume();
+            return labels;
+        } catch (RuntimeException e) {
+            labels.close();
+            throw e;
+        }
+    }
+
+    private synchronized void resume() {
+        Entry left = displaced.findLeftOver();
+        if (left != null && canScan()) {
+            addBelow(DisplacedEntries.PATH, left);
+            keep(DisplacedEntries.PATH);
+        }
     }
 
     private static long millisOf(long version) {
@@ -101,11 +143,14 @@ final class MovedLabels implements AutoCloseable {
         List<List<Xattr>> labels = edits.labels(List.copyOf(absent.values()));
         int index = 0;
         for (Map.Entry<String, Entry> root : absent.entrySet()) {
-            boolean isLabelled = addDeparture(root.getKey(), root.getValue().attributes(), labels.get(index++), null);
+            List<Xattr> own = labels.get(index++);
+            if (displaced.contains(root.getKey())) {
+                continue;
+            }
+            boolean isLabelled = addAbsent(root.getKey(), root.getValue().attributes(), own);
             isLabelled |= addBelow(root.getKey(), root.getValue());
             if (isLabelled) {
-                keepsAny = true;
-                kept.add(BytePaths.bytes(root.getKey()), root.getKey().length(), root.getKey().length());
+                keep(root.getKey());
             } else {
                 deletable.put(root.getKey(), root.getValue());
             }
@@ -113,12 +158,32 @@ final class MovedLabels implements AutoCloseable {
         return deletable;
     }
 
-    /** Records an entry whose path another file takes. */
-    synchronized void displace(String path, Entry stored, List<Xattr> labels, Displacement how) {
-        if (canScan()) {
-            addDeparture(path, stored.attributes(), labels, how);
-            if (how == Displacement.DELETED) {
-                addBelow(path, stored);
+    private void keep(String path) {
+        keepsAny = true;
+        kept.add(BytePaths.bytes(path), path.length(), path.length());
+    }
+
+    /** Records an entry whose path another file takes; see {@link io.nokv.load.tree.TreeSource#displaces}. */
+    synchronized boolean displace(String path, Entry stored, List<Xattr> labels, Displacement how, long heir) {
+        if (!canScan()) {
+            return false;
+        }
+        boolean isLabelled = addDeparture(path, stored.attributes(), labels, how,
+                how == Displacement.INHERITED ? heir : stored.inode());
+        if (how != Displacement.DELETED) {
+            return false;
+        }
+        isLabelled |= addBelow(path, stored);
+        // The departures of events are settled within moments.
+        if (!isLabelled || startMillis == 0) {
+            return false;
+        }
+        boolean existed = displaced.exists();
+        try {
+            return displaced.add(stored);
+        } finally {
+            if (!existed && displaced.exists()) {
+                keep(DisplacedEntries.PATH);
             }
         }
     }
@@ -163,25 +228,37 @@ final class MovedLabels implements AutoCloseable {
             edits.scan(stored.inode(), page -> {
                 List<List<Xattr>> labels = edits.labels(page.stream().map(TreePage.Item::entry).toList());
                 for (int i = 0; i < page.size(); i++) {
-                    isLabelled[0] |= addDeparture(pathOf(path, page.get(i)), page.get(i).entry().attributes(),
-                            labels.get(i), null);
+                    isLabelled[0] |= addAbsent(pathOf(path, page.get(i)), page.get(i).entry().attributes(),
+                            labels.get(i));
                 }
             });
         }
         return isLabelled[0];
     }
 
-    /** Returns whether the entry has labels. One without them matters only as a rival of an unidentified departure. */
-    private boolean addDeparture(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how) {
+    private boolean addAbsent(String path, Attributes of, List<Xattr> labels) {
+        return addDeparture(path, of, labels, null, of.inode());
+    }
+
+    /** Returns whether the entry has labels of its own. One without them matters only as a rival of an unidentified departure. */
+    private boolean addDeparture(String path, Attributes of, List<Xattr> stored, @Nullable Displacement how,
+            long heir) {
+        List<Xattr> labels = new ArrayList<>(stored);
+        if (!labels.isEmpty()) {
+            unsettled.forEach(instance -> labels.removeAll(instance.takeInherited(path, of, stored, how, heir)));
+        }
         FileIdentity identity = FileIdentity.of(of);
         if (identity == FileIdentity.ATTRIBUTES) {
             long millis = startMillis == 0 ? millisOf(of.version()) : Math.min(startMillis, millisOf(of.version()));
-            add(identity, of, false, how, millis, path, labels);
+            add(identity, of, Role.DEPARTURE, how, millis, heir, path, labels);
             earliestMillis = labels.isEmpty() ? earliestMillis : Math.min(earliestMillis, millis);
         } else if (!labels.isEmpty()) {
             // A snapshot of the file system has the same identities, and must not take the labels of a file that is saved.
-            add(identity, of, false, how, how == null ? 0 : startMillis, path, labels);
+            add(identity, of, Role.DEPARTURE, how, how == null ? 0 : startMillis, heir, path, labels);
             sourceInodes.set(filterBit(of.facts().inode()));
+            if (how == Displacement.INHERITED) {
+                inherited.add(heir, of, labels);
+            }
         }
         if (!labels.isEmpty()) {
             identities.add(identity);
@@ -189,39 +266,63 @@ final class MovedLabels implements AutoCloseable {
         return !labels.isEmpty();
     }
 
+    /**
+     * Returns those labels of a departing entry that it has inherited in this instance. Only this instance will know whether their own file is gone,
+     * so it records their departure.
+     */
+    private synchronized List<Xattr> takeInherited(String path, Attributes of, List<Xattr> stored,
+            @Nullable Displacement how, long heir) {
+        List<Xattr> labels = inherited.of(of, stored);
+        FileIdentity identity = FileIdentity.of(of);
+        if (!labels.isEmpty() && !isEnding && identity != FileIdentity.ATTRIBUTES && inherited.contest(of.inode())) {
+            add(identity, of, Role.SECOND_DEPARTURE, how, how == null ? 0 : startMillis, heir, path, labels);
+            sourceInodes.set(filterBit(of.facts().inode()));
+            identities.add(identity);
+        }
+        return labels;
+    }
+
     private static int filterBit(long sourceInode) {
         return Long.hashCode(sourceInode) & (FILTER_BITS - 1);
     }
 
     private void addArrival(String path, Attributes of) {
+        if (displaced.contains(path)) {
+            return;
+        }
         long changed = millisOf(of.version());
         long created = TimeUnit.NANOSECONDS.toMillis(of.createdNs());
         for (FileIdentity identity : identities) {
             if (identity != FileIdentity.ATTRIBUTES) {
                 if (of.facts().inode() != 0 && sourceInodes.get(filterBit(of.facts().inode()))) {
-                    add(identity, of, true, null, changed, path, List.of());
+                    addArrival(identity, of, changed, path);
                 }
             } else if (created >= earliestMillis) {
-                add(identity, of, true, null, created, path, List.of());
+                addArrival(identity, of, created, path);
             } else if (startMillis != 0 && changed > startMillis) {
                 // A labelled file may have been moved over this one.
-                add(identity, of, true, null, changed, path, List.of());
+                addArrival(identity, of, changed, path);
             }
         }
     }
 
+    private void addArrival(FileIdentity identity, Attributes of, long millis, String path) {
+        add(identity, of, Role.ARRIVAL, null, millis, of.inode(), path, List.of());
+    }
+
     /** The key of an identified candidate puts arrivals first. That of another ends with the names of its path, the last one first. */
     @SuppressWarnings("EnumOrdinal") // Only in a temporary file.
-    private void add(FileIdentity identity, Attributes of, boolean isArrival, @Nullable Displacement how, long millis,
+    private void add(FileIdentity identity, Attributes of, Role role, @Nullable Displacement how, long millis,
+            long heir,
             String path, List<Xattr> labels) {
         ByteWriter out = identity.key(of);
         if (identity == FileIdentity.ATTRIBUTES) {
             List.of(path.split("/", -1)).reversed().forEach(name -> out.raw(BytePaths.bytes(name)).u8(0));
         } else {
-            out.u8(isArrival ? 0 : 1);
+            out.u8(role == Role.ARRIVAL ? 0 : 1);
         }
         int keyLength = out.size();
-        out.u8(isArrival ? 1 : 0).u8(how == null ? 0 : 1 + how.ordinal()).u64(millis).u64(of.inode())
+        out.u8(role.ordinal()).u8(how == null ? 0 : 1 + how.ordinal()).u64(millis).u64(of.inode()).u64(heir)
                 .u8(of.type().code()).u64(of.ctimeNs()).bytes(BytePaths.bytes(path));
         LabelChanges.write(labels, out);
         (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(out.array(), keyLength, out.size());
@@ -229,9 +330,9 @@ final class MovedLabels implements AutoCloseable {
 
     private static Candidate decode(ExternalSorter.Cursor at) {
         ByteReader in = new ByteReader(at.value());
-        boolean isArrival = in.u8() == 1;
+        Role role = ROLES[in.u8()];
         int how = in.u8();
-        return new Candidate(at.key(), isArrival, how == 0 ? null : DISPLACEMENTS[how - 1], in.u64(), in.u64(),
+        return new Candidate(at.key(), role, how == 0 ? null : DISPLACEMENTS[how - 1], in.u64(), in.u64(), in.u64(),
                 FileType.ofCode(in.u8()), in.u64(), BytePaths.of(in.bytes()), LabelChanges.read(in));
     }
 
@@ -287,52 +388,72 @@ final class MovedLabels implements AutoCloseable {
                 });
     }
 
-    /** A file with several names can have several departures and arrivals. */
     private void matchIdentified() {
+        if (inherited.isAnyContested()) {
+            forEachDeparture((departure, arrivals) -> {
+                if (departure.role == Role.DEPARTURE && arrivals.stream()
+                        .anyMatch(arrival -> arrival.inode == departure.heir || hasMovedTo(departure, arrival))) {
+                    inherited.claim(departure.heir);
+                }
+            });
+        }
+        forEachDeparture((departure, arrivals) -> {
+            if (departure.role == Role.DEPARTURE || !inherited.isClaimed(departure.inode)) {
+                settle(departure, arrivals.stream().filter(arrival -> hasMovedTo(departure, arrival)).toList());
+            } else if (departure.heir != departure.inode) {
+                // The first departure releases the labels of its own heir, but not this copy.
+                changes.add(departure.heir, Kind.RELEASE, departure.labels);
+            }
+        });
+    }
+
+    /** Visits each identified departure, with the entries that have its identity. A file with several names can have several of both. */
+    private void forEachDeparture(BiConsumer<Candidate, List<Candidate>> visitor) {
         List<Candidate> arrivals = new ArrayList<>();
         for (ExternalSorter.Cursor cursor = identified.cursor(); cursor.next();) {
             Candidate next = decode(cursor);
             if (!arrivals.isEmpty() && sharedNames(arrivals.getFirst().key, next.key) < 0) {
                 arrivals.clear();
             }
-            if (next.isArrival) {
+            if (next.isArrival()) {
                 arrivals.add(next);
             } else {
-                settle(next, arrivals.stream().filter(arrival -> hasMovedTo(next, arrival)).toList());
+                visitor.accept(next, arrivals);
             }
         }
     }
 
     /** A file that an editor keeps as its backup has not moved. */
     private static boolean hasMovedTo(Candidate departure, Candidate arrival) {
-        return arrival.inode != departure.inode && arrival.millis >= departure.millis
+        return arrival.inode != departure.heir && arrival.millis >= departure.millis
                 && (departure.how == null || departure.type != FileType.FILE
                         || !FileIdentity.originalOf(arrival.path).equals(departure.path));
     }
 
     private void settle(Candidate departure, List<Candidate> arrivals) {
-        arrivals.forEach(arrival -> changes.add(arrival.inode, Kind.RECEIVE, departure.labels));
-        Kind atOldPath = arrivals.isEmpty() ? Kind.YIELD : Kind.RELEASE;
+        // Inherited labels do not replace those that the file has brought along.
+        Kind atNewPath = departure.role == Role.DEPARTURE ? Kind.RECEIVE : Kind.ADOPT;
+        arrivals.forEach(arrival -> changes.add(arrival.inode, atNewPath, departure.labels));
         switch (departure.how) {
-            case IN_PLACE -> changes.add(departure.inode, atOldPath, departure.labels);
-            case COPIED -> addAtPath(departure.path, atOldPath, departure);
-            case DELETED -> {
+            case INHERITED ->
+                changes.add(departure.heir, arrivals.isEmpty() ? Kind.YIELD : Kind.RELEASE, departure.labels);
+            case SEPARATED, DELETED -> {
                 if (arrivals.isEmpty()) {
-                    addAtPath(departure.path, Kind.ADOPT, departure);
+                    addAtPath(departure.path, departure);
                 }
             }
             case null -> {
                 // The labels have followed a file to its backup if the editor was slow to create the new one.
                 String original = FileIdentity.originalOf(departure.path);
                 if (arrivals.isEmpty() && !original.isEmpty() && departure.type == FileType.FILE) {
-                    addAtPath(original, Kind.ADOPT, departure);
+                    addAtPath(original, departure);
                 }
             }
         }
     }
 
-    private void addAtPath(String path, Kind kind, Candidate departure) {
-        atPaths.add(new AtPath(path, kind, departure));
+    private void addAtPath(String path, Candidate departure) {
+        atPaths.add(new AtPath(path, departure));
         atPathBytes += departure.labels.stream().mapToLong(label -> label.value().length).sum();
         if (atPaths.size() >= BATCH || atPathBytes >= BATCH_BYTES) {
             resolvePaths();
@@ -347,7 +468,7 @@ final class MovedLabels implements AutoCloseable {
             // The successor of a backup is written after the rename, which has set the backup's ctime.
             if (entry != null && entry.attributes().type() == departure.type
                     && (departure.how != null || entry.attributes().mtimeNs() >= departure.ctimeNs)) {
-                changes.add(entry.inode(), change.kind, departure.labels);
+                changes.add(entry.inode(), Kind.ADOPT, departure.labels);
             }
         }
         atPaths.clear();
@@ -366,8 +487,8 @@ final class MovedLabels implements AutoCloseable {
         for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
             // The sort is stable, so of the records of one path, that of the departure comes first.
             if (second != null && Arrays.equals(second.key, cursor.key())) {
-                if (second.how != null && !second.isArrival && decode(cursor).isArrival) {
-                    addAtPath(second.path, Kind.ADOPT, second);
+                if (second.how != null && !second.isArrival() && decode(cursor).isArrival()) {
+                    addAtPath(second.path, second);
                 }
                 continue;
             }
@@ -387,9 +508,9 @@ final class MovedLabels implements AutoCloseable {
     }
 
     private void pair(Candidate a, Candidate b) {
-        Candidate departure = a.isArrival ? b : a;
-        Candidate arrival = a.isArrival ? a : b;
-        if (a.isArrival != b.isArrival && !departure.labels.isEmpty() && arrival.millis >= departure.millis) {
+        Candidate departure = a.isArrival() ? b : a;
+        Candidate arrival = a.isArrival() ? a : b;
+        if (a.isArrival() != b.isArrival() && !departure.labels.isEmpty() && arrival.millis >= departure.millis) {
             changes.add(arrival.inode, Kind.RECEIVE, departure.labels);
         }
     }
@@ -419,8 +540,16 @@ final class MovedLabels implements AutoCloseable {
         }
     }
 
+    /** Deletes the displaced entries with their labels, to make room in a quota. */
+    synchronized void removeDisplaced() {
+        if (displaced.exists()) {
+            edits.removeKeepingTimes(List.of(DisplacedEntries.PATH));
+        }
+    }
+
     @Override
     public synchronized void close() {
+        unsettled.remove(this);
         isEnding = true;
         hasMatched = true;
         identified.close();

@@ -5,7 +5,6 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.directory.PathReader.Found;
 import io.nokv.load.follow.Hints;
-import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.TreeEdits;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link MovedLabels} of a follower's events. The kernel reports only half of a rename into a directory that is too new to be watched, and a change
  * log may report none. A departure therefore waits until the events up to its discovery are applied. Departures are settled in generations, so that a
- * steady stream of new ones delays none for good. Times are those of {@link Hints#now}. Only {@link #displace} and {@link #protect} are thread-safe.
+ * steady stream of new ones delays none for good. Times are those of {@link Hints#now}. Only {@link #labelsFor} and {@link #protect} are thread-safe.
  */
 final class RecentMoves implements AutoCloseable {
     private static final int MAX_HINTED_PATHS = 200_000;
@@ -46,6 +45,7 @@ final class RecentMoves implements AutoCloseable {
 
     private final TreeEdits edits;
     private final TemporarySpace scratch;
+    private final Set<MovedLabels> unsettled;
     /** The paths that recent hints have named, the oldest first. */
     private final SequencedMap<String, Hinted> hinted = new LinkedHashMap<>();
     private @Nullable Generation collecting;
@@ -53,7 +53,9 @@ final class RecentMoves implements AutoCloseable {
     private @Nullable Generation closing;
     private long closedAt;
 
-    RecentMoves(TreeEdits edits, TemporarySpace scratch) {
+    /** @param unsettled the follower's open instances of {@link MovedLabels} */
+    RecentMoves(TreeEdits edits, TemporarySpace scratch, Set<MovedLabels> unsettled) {
+        this.unsettled = unsettled;
         this.edits = edits;
         this.scratch = scratch;
     }
@@ -75,20 +77,18 @@ final class RecentMoves implements AutoCloseable {
         }
     }
 
-    private synchronized MovedLabels labelsFor(long cause) {
+    /** Returns the instance for a departure that a hint at the time {@code cause} has just shown. */
+    synchronized MovedLabels labelsFor(long cause) {
         Generation generation = closing;
         if (generation == null || cause > closedAt || !generation.labels.acceptsDepartures()) {
-            generation = collecting == null ? new Generation(new MovedLabels(edits, 0, scratch)) : collecting;
+            generation = collecting == null
+                    ? new Generation(new MovedLabels(edits, 0, scratch, unsettled))
+                    : collecting;
             collecting = generation;
         }
         generation.barrier.raise();
         generation.since = Math.min(generation.since, Math.min(cause, generation.barrier.time()));
         return generation.labels;
-    }
-
-    /** Records an entry whose path another file takes, as a hint at the time {@code cause} has shown. */
-    void displace(long cause, String path, Entry stored, List<Xattr> labels, Displacement how) {
-        labelsFor(cause).displace(path, stored, labels, how);
     }
 
     /**

@@ -121,10 +121,8 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
         if (replaced != null && !isDirectory && edits.labels(List.of(moved)).getFirst().isEmpty()) {
             return;
         }
-        if (replaced != null) {
-            edits.displace(move.to(), replaced);
-        }
-        if (replaced != null && (isDirectory || replaced.attributes().isDirectory())) {
+        if (replaced != null && !edits.vacates(move.to(), replaced)
+                && (isDirectory || replaced.attributes().isDirectory())) {
             edits.remove(Map.of(move.to(), replaced));
         }
         long parent = edits.makeDirectories(stored, BytePaths.parent(move.to()));

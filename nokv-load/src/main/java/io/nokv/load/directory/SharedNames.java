@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Joins the names of hard-linked files for a follower, which sees them in different batches. It remembers one name of each such file. */
@@ -22,17 +22,17 @@ final class SharedNames {
     private static final int NAME_BYTES = 128;
 
     private final TreeEdits edits;
-    private final BiPredicate<String, FileId> isNameOf;
+    private final Function<String, @Nullable FileStatus> source;
     private final BoundedCache<FileId, String> known = new BoundedCache<>(CACHE_BYTES,
             (_, path) -> NAME_BYTES + path.length());
     private final Map<FileId, String> inBatch = new HashMap<>();
     /** For each file of the batch that was not known to have several names, the number of names that the batch has not had. */
     private final Map<FileId, Long> unseen = new HashMap<>();
 
-    /** @param isNameOf tests whether a path still leads to a file in the source */
-    SharedNames(TreeEdits edits, BiPredicate<String, FileId> isNameOf) {
+    /** @param source returns the status of a path in the source, or null */
+    SharedNames(TreeEdits edits, Function<String, @Nullable FileStatus> source) {
         this.edits = edits;
-        this.isNameOf = isNameOf;
+        this.source = source;
     }
 
     void startBatch() {
@@ -59,10 +59,24 @@ final class SharedNames {
             unseen.put(file, status.linkCount());
         }
         unseen.computeIfPresent(file, (_, names) -> names - 1);
-        boolean hasLostName = first == null && other != null && !other.equals(path) && !isNameOf.test(other, file);
-        if (hasLostName && !isLinked(edits.find(List.of(path)).get(path))) {
-            // The remembered name was moved without a rename event, so no other name is known.
-            unseen.put(file, status.linkCount() - 1);
+        boolean hasLostName = false;
+        if (first == null && other != null && !other.equals(path)) {
+            FileStatus atOther = source.apply(other);
+            hasLostName = atOther == null || !FileId.of(atOther).equals(file);
+            Map<String, Entry> stored = hasLostName ? edits.find(List.of(path, other)) : Map.of();
+            Entry former = stored.get(other);
+            if (hasLostName && !isLinked(stored.get(path))) {
+                // The remembered name was moved without a rename event, so no other name is known.
+                unseen.put(file, status.linkCount() - 1);
+            }
+            if (atOther == null && !stored.containsKey(path) && former != null
+                    && FileIdentity.isSame(former.attributes(), status)) {
+                // Its entry still leads to the inode. With a second inode, a save of another name would look like a move, and take its labels.
+                known.put(file, path);
+                inBatch.put(file, other);
+                again.accept(path);
+                return other;
+            }
         }
         if (other == null || other.equals(path) || hasLostName) {
             known.put(file, path);

@@ -12,6 +12,7 @@ import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -92,8 +93,9 @@ public final class TreeImport {
         try (Posix posix = opener.get(); ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
             DirectorySource source = new DirectorySource(options, tally, posix);
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
-            try (MovedLabels labels = new MovedLabels(edits, keepsLabels ? namespace.readVersion() : 0,
-                    scratch)) {
+            try (MovedLabels labels = keepsLabels
+                    ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>())
+                    : new MovedLabels(edits, 0, scratch, new HashSet<>())) {
                 if (keepsLabels) {
                     source.keepLabels(labels);
                 }
@@ -102,6 +104,7 @@ public final class TreeImport {
                     writer.finish();
                 } catch (NamespaceException e) {
                     if (e.reason() == Reason.QUOTA_EXCEEDED && labels.keepsAny()) {
+                        labels.removeDisplaced();
                         return false;
                     }
                     throw e;

@@ -124,9 +124,10 @@ final class DirectoryWrites {
     private void create(Directory directory, @Nullable Entry replaced, EntryPlanner planner) {
         if (replaced != null) {
             Directory parent = requireNonNull(directory.parent);
-            context.displace(directory.path, replaced, null, Displacement.DELETED);
             context.shared().unlinked(replaced.attributes());
-            planner.unlink(parent, replaced.name(), directory.entry);
+            if (!context.vacates(parent, directory.path, replaced)) {
+                planner.unlink(parent, replaced.name(), directory.entry);
+            }
             if (!context.source().replacesFilesByDirectories()) {
                 context.counters().deleted.increment();
                 context.counters().addDeletion(parent.pathOf(replaced.name()));
@@ -144,7 +145,7 @@ final class DirectoryWrites {
         Map<Long, List<Xattr>> xattrs = context.readXattrs(directories.stream()
                 .filter(directory -> directory.stored != null && directory.entry != null
                         && (context.comparesXattrs(directory.entry)
-                                || directory.entry.isOtherFileThan(directory.stored)))
+                                || context.isOtherFile(directory.entry, directory.stored)))
                 .map(directory -> directory.inode).toList());
         for (Directory directory : directories) {
             if (directory.entry != null && directory.blockedBy == null) {
@@ -162,7 +163,7 @@ final class DirectoryWrites {
         Attributes stored = directory.stored;
         boolean isTop = directory.parent == null;
         boolean differs = stored != null && (planner.writeXattrs(directory.inode, entry, xattrs)
-                || EntryPlanner.differs(entry, stored) || entry.isOtherFileThan(stored)
+                || EntryPlanner.differs(entry, stored) || context.isOtherFile(entry, stored)
                 || context.hasOtherCtime(entry, stored));
         if (stored == null) {
             planner.completeNew(directory, entry);
@@ -170,9 +171,9 @@ final class DirectoryWrites {
 
             // Without --sync, an unchanged mtime does not show that the other times are set.
             planner.setAttributes(stored, entry);
-            if (directory.parent != null && entry.isOtherFileThan(stored)) {
+            if (directory.parent != null && context.isOtherFile(entry, stored)) {
                 context.displace(entry.path, new Entry(directory.parent.inode, TreePaths.lastName(entry.path), stored),
-                        xattrs, Displacement.IN_PLACE);
+                        xattrs, Displacement.INHERITED, directory.inode);
             }
         } else {
             if (directory.changed) {

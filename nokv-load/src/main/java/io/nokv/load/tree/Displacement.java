@@ -2,10 +2,10 @@ package io.nokv.load.tree;
 
 /** The fate of a stored entry's labels when another file takes its path. */
 public enum Displacement {
-    /** The inode stays, with its labels, and gets the attributes of the other file. */
-    IN_PLACE,
-    /** A new inode takes the path, and gets a copy of the labels. */
-    COPIED,
-    /** The entry is deleted, with everything below it. Its successor loses no label if the file has moved. */
+    /** The labels are inherited: the other file gets the stored inode, or a new inode with a copy of the labels. */
+    INHERITED,
+    /** One name of a hard-linked file gets a new inode with a copy of the labels. Its other names keep them. */
+    SEPARATED,
+    /** The entry is deleted, with everything below it. */
     DELETED
 }

@@ -27,8 +27,8 @@ final class EntryPlanner {
         this.nowNs = nowNs;
     }
 
-    /** Creates an entry that is not a directory. */
-    void create(Directory parent, FileName name, PathEntry entry) {
+    /** Creates an entry that is not a directory, and returns its inode for further steps. */
+    long create(Directory parent, FileName name, PathEntry entry) {
         long inode = batch.add(new Mutation.Create(mount, parent.inode, name, entry.newInode(nowNs)), entry);
         boolean hasContent = entry.content != null;
         inode = writeContent(inode, entry, entry.initialSize());
@@ -37,6 +37,7 @@ final class EntryPlanner {
             setCtime(inode, entry.get(EntryField.CTIME, 0), entry);
         }
         parent.changed = true;
+        return inode;
     }
 
     /**

@@ -52,7 +52,7 @@ final class FileWrites implements Runnable {
         removal.flush();
         Map<Long, List<Xattr>> xattrs = context.readXattrs(matches.stream()
                 .filter(match -> context.comparesXattrs(match.entry)
-                        || match.entry.isOtherFileThan(match.stored.attributes()))
+                        || context.isOtherFile(match.entry, match.stored.attributes()))
                 .map(match -> match.stored.inode()).toList());
         contents.expect(matches.stream().filter(this::needsContent).map(Match::stored).toList());
         for (Match match : matches) {
@@ -137,8 +137,9 @@ final class FileWrites implements Runnable {
                 listAndPrune(emptied.seal(true));
             }
         } else if (context.options().delete()) {
-            context.displace(entry.path, stored, null, Displacement.DELETED);
-            removal.remove(directory, stored);
+            if (!context.vacates(directory, entry.path, stored)) {
+                removal.remove(directory, stored);
+            }
             planner.create(directory, name, entry);
             context.counters().created.increment();
         } else {
@@ -175,24 +176,13 @@ final class FileWrites implements Runnable {
         boolean writesContent = entry.content != null && stored.type() == FileType.FILE
                 && (size != stored.size() || (content != null && entry.differsFrom(content)));
         boolean differs = writesContent || EntryPlanner.differs(entry, stored);
-        boolean isOtherFile = entry.isOtherFileThan(stored);
+        boolean isOtherFile = context.isOtherFile(entry, stored);
         // If deleted names are pruned, each remaining name of the same file must show the change.
         boolean separates = differs && !(context.options().delete() && entry.isSameFileAs(stored));
         // If another file has the path, the other names of the stored inode still stand for its former file.
         if (needsNewInode(entry, stored, separates) || (isOtherFile && stored.linkCount() > 1 && !stored.isDirectory())
                 || !claim(entry, stored)) {
-            boolean copiesLabels = context.source().keepsLabels() && entry.type == stored.type();
-            if (isOtherFile) {
-                // Another name of a hard-linked file does not show that this name has moved, so the copy stays in any case.
-                context.displace(entry.path, match.stored, xattrs,
-                        copiesLabels && stored.linkCount() == 1 ? Displacement.COPIED : Displacement.DELETED);
-            }
-            if (copiesLabels) {
-                addLabels(entry, stored.inode());
-            }
-            context.shared().unlinked(stored);
-            planner.unlink(match.directory, match.stored.name(), entry);
-            planner.create(match.directory, match.stored.name(), entry);
+            replace(match, xattrs, isOtherFile);
         } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs || isOtherFile
                 || context.hasOtherCtime(entry, stored)) {
             if (writesContent) {
@@ -201,7 +191,7 @@ final class FileWrites implements Runnable {
                 planner.clearContent(stored.inode(), size, entry);
             }
             if (isOtherFile) {
-                context.displace(entry.path, match.stored, xattrs, Displacement.IN_PLACE);
+                context.displace(entry.path, match.stored, xattrs, Displacement.INHERITED, stored.inode());
             }
             planner.setAttributes(stored, entry);
         } else {
@@ -210,6 +200,28 @@ final class FileWrites implements Runnable {
             return;
         }
         context.counters().updated.increment();
+    }
+
+    /** Gives a name a new inode. */
+    private void replace(Match match, List<Xattr> xattrs, boolean isOtherFile) {
+        PathEntry entry = match.entry;
+        Attributes stored = match.stored.attributes();
+        boolean copiesLabels = context.source().keepsLabels() && entry.type == stored.type();
+        if (copiesLabels) {
+            addLabels(entry, stored.inode());
+        }
+        context.shared().unlinked(stored);
+        if (!isOtherFile || copiesLabels || !context.vacates(match.directory, entry.path, match.stored)) {
+            planner.unlink(match.directory, match.stored.name(), entry);
+        }
+        long inode = planner.create(match.directory, match.stored.name(), entry);
+        if (isOtherFile && copiesLabels && stored.linkCount() > 1) {
+            // Another name of a hard-linked file does not show that this name has moved, so the copy stays in any case.
+            context.displace(entry.path, match.stored, xattrs, Displacement.SEPARATED, 0);
+        } else if (isOtherFile && copiesLabels && !ImportedXattrs.labels(xattrs).isEmpty()) {
+            context.displace(entry.path, match.stored, xattrs, Displacement.INHERITED,
+                    planner.batch.commitAndResolve(inode));
+        }
     }
 
     /** Adds the labels of a stored inode to an entry. An ACL is left out, because it would change the mode. */

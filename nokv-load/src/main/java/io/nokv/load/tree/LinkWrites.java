@@ -54,15 +54,16 @@ final class LinkWrites {
             return;
         }
         boolean replacesFile = stored != null && !stored.attributes().isDirectory();
-        if (stored != null && (replacesFile || context.options().delete())) {
-            // The name gets another inode, even if its file is the same.
-            context.displace(entry.path, stored, null, Displacement.DELETED);
-        }
+        // The name gets another inode, even if its file is the same.
         if (stored != null && replacesFile) {
             context.shared().unlinked(stored.attributes());
-            planner.unlink(directory, name, entry);
+            if (!context.vacates(directory, entry.path, stored)) {
+                planner.unlink(directory, name, entry);
+            }
         } else if (stored != null && context.options().delete()) {
-            new Removal(context).remove(directory, stored);
+            if (!context.vacates(directory, entry.path, stored)) {
+                new Removal(context).remove(directory, stored);
+            }
         } else if (stored != null) {
             context.source().conflict(entry, FileWrites.occupied(entry));
             return;

@@ -146,16 +146,12 @@ public final class PathEntry {
                 && get(EntryField.SOURCE_INODE, 0) == known.inode();
     }
 
-    /**
-     * Returns whether the entry is known to be another file of the source than the stored one. Some file systems number their files anew at each mount,
-     * so a file that is otherwise unchanged is the same.
-     */
-    boolean isOtherFileThan(Attributes stored) {
+    /** Returns whether the entry has another inode number or birth time than the stored one. */
+    boolean hasOtherIdentityThan(Attributes stored) {
         SourceFacts known = stored.facts();
         long birthNs = get(EntryField.SOURCE_BIRTH, 0);
         return known.inode() != 0 && (get(EntryField.SOURCE_INODE, known.inode()) != known.inode()
-                || (birthNs != 0 && known.birthNs() != 0 && birthNs != known.birthNs()))
-                && (get(CTIME, stored.ctimeNs()) != stored.ctimeNs() || EntryPlanner.differs(this, stored));
+                || (birthNs != 0 && known.birthNs() != 0 && birthNs != known.birthNs()));
     }
 
     /** Returns whether the entry gives references or a checksum that a stored file does not have. */

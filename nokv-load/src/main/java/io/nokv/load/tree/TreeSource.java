@@ -45,10 +45,20 @@ public interface TreeSource {
     }
 
     /**
-     * Receives a stored entry that has labels, or may have some below it, before another file takes its path. Its own file may have been moved
+     * Receives a stored entry that has labels, or may have some below it, when another file takes its path. Its own file may have been moved
      * elsewhere. It is called only if the source {@link #keepsLabels}.
+     *
+     * @param heir the inode that has the labels afterwards, if they are {@linkplain Displacement#INHERITED inherited}
+     * @return whether the source has moved a {@linkplain Displacement#DELETED deleted} entry to another directory, so that its name is free
      */
-    default void displaces(String path, Entry stored, List<Xattr> labels, Displacement how) {}
+    default boolean displaces(String path, Entry stored, List<Xattr> labels, Displacement how, long heir) {
+        return false;
+    }
+
+    /** Returns whether the file system of an entry keeps its inode numbers when it is mounted again. */
+    default boolean hasStableInodes(PathEntry entry) {
+        return false;
+    }
 
     /** Returns whether the source now passes only a few entries of each directory, so that listing the stored directories would not pay. Such a source prunes no directory. */
     default boolean isSparse() {

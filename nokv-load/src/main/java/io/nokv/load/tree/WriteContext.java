@@ -90,19 +90,43 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
     }
 
     /**
-     * Calls {@link TreeSource#displaces} if it applies.
-     *
-     * @param xattrs the stored attributes, or null to read them
+     * Returns whether an entry is known to be another file of the source than the stored one. Some file systems number their files anew at each
+     * mount. There, and without birth times, a file that is otherwise unchanged is the same.
      */
-    void displace(byte[] path, Entry stored, @Nullable List<Xattr> xattrs, Displacement how) {
-        if (source.keepsLabels()) {
-            List<Xattr> labels = ImportedXattrs.labels(xattrs != null
-                    ? xattrs
-                    : readXattrs(List.of(stored.inode())).getOrDefault(stored.inode(), List.of()));
-            if (!labels.isEmpty() || (how == Displacement.DELETED && stored.attributes().isDirectory())) {
-                source.displaces(BytePaths.of(path), stored, labels, how);
+    boolean isOtherFile(PathEntry entry, Attributes stored) {
+        return entry.hasOtherIdentityThan(stored) && (entry.get(EntryField.CTIME, stored.ctimeNs()) != stored.ctimeNs()
+                || EntryPlanner.differs(entry, stored) || (stored.facts().birthNs() != 0
+                        && entry.get(EntryField.SOURCE_BIRTH, 0) != 0 && source.hasStableInodes(entry)));
+    }
+
+    /** Calls {@link TreeSource#displaces} if the stored attributes include labels, which stay at the path. */
+    void displace(byte[] path, Entry stored, List<Xattr> xattrs, Displacement how, long heir) {
+        List<Xattr> labels = source.keepsLabels() ? ImportedXattrs.labels(xattrs) : List.of();
+        if (!labels.isEmpty()) {
+            source.displaces(BytePaths.of(path), stored, labels, how, heir);
+        }
+    }
+
+    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that must make room for another. Returns whether its name is free now. */
+    boolean vacates(byte[] path, Entry stored) {
+        if (!source.keepsLabels()) {
+            return false;
+        }
+        List<Xattr> labels = ImportedXattrs
+                .labels(readXattrs(List.of(stored.inode())).getOrDefault(stored.inode(), List.of()));
+        return (!labels.isEmpty() || stored.attributes().isDirectory())
+                && source.displaces(BytePaths.of(path), stored, labels, Displacement.DELETED, 0);
+    }
+
+    /** Returns the same as {@link #vacates(byte[], Entry)}, and notes the directories whose times the move has changed. */
+    boolean vacates(Directory parent, byte[] path, Entry stored) {
+        boolean isFree = vacates(path, stored);
+        for (Directory above = parent; isFree && above != null; above = above.parent) {
+            if (above.parent == null || above.equals(parent)) {
+                above.changed = true;
             }
         }
+        return isFree;
     }
 
     /** Returns the stored extended attributes by inode. */

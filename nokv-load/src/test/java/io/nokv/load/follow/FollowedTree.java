@@ -21,6 +21,7 @@ import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.directory.TreeImport;
+import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
@@ -36,6 +37,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -50,7 +52,10 @@ final class FollowedTree implements AutoCloseable {
     final Namespace namespace = database.namespace();
     final Queue<String> notices = new ConcurrentLinkedQueue<>();
     Hints hints;
+    /** Runs before each read of a status, in the reading thread. */
+    volatile Runnable beforeEachStatus = () -> {};
     private final Path output;
+    private final Map<String, Runnable> beforeStatus = new ConcurrentHashMap<>();
     private Follower follower;
     private CompletableFuture<Void> end;
 
@@ -66,21 +71,55 @@ final class FollowedTree implements AutoCloseable {
     }
 
     ImportReport runImport() {
+        return runImport(true);
+    }
+
+    ImportReport runImport(boolean deletes) {
         database.clock.passMillis(10);
-        return new TreeImport(namespace, options()).run();
+        return new TreeImport(namespace, options().withDelete(deletes), LocalFile.temporarySpace(), this::openPosix)
+                .run();
+    }
+
+    /** Runs {@code action} once, just before an import or the follower reads the status of an entry with this name. */
+    void beforeStatusOf(String name, Runnable action) {
+        beforeStatus.put(name, action);
+    }
+
+    private Posix openPosix() {
+        return Posix.open(name -> {
+            beforeEachStatus.run();
+            Runnable action = beforeStatus.remove(BytePaths.of(name));
+            if (action != null) {
+                action.run();
+            }
+        });
     }
 
     /** Starts the follower, and waits for its first comparison. */
     void follow(Watching watching) {
+        start(watching);
+        catchUp(true);
+    }
+
+    /** Runs a follower until its first comparison reaches an entry with this name. */
+    void followUntil(String name) {
+        CompletableFuture<Follower> started = new CompletableFuture<>();
+        beforeStatusOf(name, () -> started.join().stop());
+        start(Watching.INOTIFY);
+        started.complete(follower);
+        end.orTimeout(1, TimeUnit.MINUTES).join();
+        follower = null;
+    }
+
+    private void start(Watching watching) {
         database.clock.passMillis(10);
         hints = new Hints();
         follower = new Follower(namespace, TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
                 new Follower.Settings(MOUNT, "/", "file://" + top, watching == Watching.NONE ? "stdin" : "inotify", "f",
                         3_600_000, 600_000, new LoadOptions(true, true, false, 50, 2)),
-                context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace()), hints,
-                notices::add);
+                context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(), this::openPosix),
+                hints, notices::add);
         end = CompletableFuture.runAsync(follower, work -> Thread.ofPlatform().start(work));
-        catchUp(true);
     }
 
     void stop() {

@@ -5,6 +5,7 @@ import static io.nokv.load.follow.FollowedTree.ROOT;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,6 +59,10 @@ class SourceChurnTest {
     private static final int AT_FDCWD = -100;
     private static final int RENAME_EXCHANGE = 2;
 
+    private interface Churn {
+        void run() throws IOException;
+    }
+
     @TempDir
     private Path temporary;
     private Path directory;
@@ -75,6 +80,16 @@ class SourceChurnTest {
 
     @Test
     void theIndexEqualsTheTreeAndLabelsStayOnTheirFiles() {
+        check(() -> run(Integer.getInteger("nokv.rounds", Tier.size(24, 70))));
+    }
+
+    /** Makes the changes between the reads of a comparison, which the other test does only by chance. */
+    @Test
+    void changesDuringAComparisonLeaveLabelsOnTheirFiles() {
+        check(() -> runDuringComparisons(Integer.getInteger("nokv.rounds", Tier.size(12, 70))));
+    }
+
+    private void check(Churn churn) {
         TestSeed.check(SourceChurnTest.class, seeded -> {
             random = seeded;
             labels.clear();
@@ -84,7 +99,7 @@ class SourceChurnTest {
                 try (FollowedTree followed = new FollowedTree(directory)) {
                     tree = followed;
                     assumeTrue(!tree.shell("stat -c %W .").strip().equals("0"), "the file system has no birth times");
-                    run(Integer.getInteger("nokv.rounds", Tier.size(24, 70)));
+                    churn.run();
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -131,10 +146,46 @@ class SourceChurnTest {
         }
     }
 
+    private void runDuringComparisons(int rounds) throws IOException {
+        // The number of reads varies, and must not affect which changes a seed makes.
+        Random timing = new Random(random.nextLong());
+        tree.shell("mkdir a b; touch a/f a/g b/f f g");
+        tree.follow(Watching.INOTIFY);
+        for (int round = 0; round < rounds; round++) {
+            history.clear();
+            busy.clear();
+            addLabels();
+            history.add("round " + round);
+            int[] remaining = {CHANGES_PER_ROUND};
+            int interval = 1 + tree.items().size() / CHANGES_PER_ROUND;
+            tree.beforeEachStatus = () -> {
+                synchronized (remaining) {
+                    try {
+                        if (remaining[0] > 0 && timing.nextInt(interval) == 0) {
+                            remaining[0]--;
+                            change();
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }
+            };
+            tree.catchUp(true);
+            synchronized (remaining) {
+                for (; remaining[0] > 0; remaining[0]--) {
+                    change();
+                }
+            }
+            tree.catchUp(false);
+            compareWithFind();
+        }
+    }
+
     /** Some labels are equal, because an exchange must not take such a label from both files. */
     private void addLabels() {
         Map<Long, String> byInode = new HashMap<>();
         var items = tree.items();
+        history.add("hard links: " + linked.stream().collect(groupingBy(path -> tree.stat(path).inode())).values());
         items.forEach((path, item) -> {
             if (!labels.containsKey(path) && !path.equals(MOUNT_POINT) && random.nextInt(4) == 0) {
                 String label = random.nextInt(3) == 0 ? "common" : "label " + names++;
@@ -345,7 +396,7 @@ class SourceChurnTest {
     }
 
     @SuppressWarnings("restricted") // Java has no call that exchanges two names.
-    private static void exchange(Path a, Path b) {
+    static void exchange(Path a, Path b) {
         Linker linker = Linker.nativeLinker();
         try (Arena arena = Arena.ofConfined()) {
             assertEquals(0,

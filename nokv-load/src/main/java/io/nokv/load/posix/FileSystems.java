@@ -10,29 +10,46 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** The check whether a file system maintains access times. Thread-safe. */
-public final class AccessTimes {
+/** The properties of mounted file systems. Thread-safe. */
+public final class FileSystems {
     private static final MethodHandle STATFS = LibC.withErrno("statfs",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
     private static final int STATFS_BYTES = 120;
     private static final int FLAGS_OFFSET = 80;
     private static final long ST_NOATIME = 1024;
     private static final long NFS_MAGIC = 0x6969;
+    /** The types that may number their files anew at each mount: FAT, exFAT, CIFS, SMB2, FUSE, 9P and OverlayFS. */
+    private static final Set<Long> RENUMBERING_TYPES = Set.of(0x4D44L, 0x2011BAB0L, 0xFF534D42L, 0xFE534D42L,
+            0x65735546L, 0x01021997L, 0x794C7630L);
 
-    private AccessTimes() {}
+    private record Status(long type, long flags) {}
+
+    private FileSystems() {}
 
     /**
      * Returns whether a path is on a mount with the option {@code noatime}, and false if the path cannot be read. NFS ignores the option, because its
      * server sets the times.
      */
-    public static boolean areDisabled(byte[] path) {
+    public static boolean lacksAccessTimes(byte[] path) {
+        Status status = status(path);
+        return status != null && status.type != NFS_MAGIC && (status.flags & ST_NOATIME) != 0;
+    }
+
+    /** Returns whether the file system of a path keeps its inode numbers when it is mounted again, and false if the path cannot be read. */
+    public static boolean hasStableInodes(byte[] path) {
+        Status status = status(path);
+        return status != null && !RENUMBERING_TYPES.contains(status.type);
+    }
+
+    private static @Nullable Status status(byte[] path) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment status = arena.allocate(STATFS_BYTES, Long.BYTES);
             int result = (int) STATFS.invokeExact(arena.allocate(LibC.CALL_STATE),
                     arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(path, path.length + 1)), status);
-            return result == 0 && status.get(JAVA_LONG, 0) != NFS_MAGIC
-                    && (status.get(JAVA_LONG, FLAGS_OFFSET) & ST_NOATIME) != 0;
+            return result == 0 ? new Status(status.get(JAVA_LONG, 0), status.get(JAVA_LONG, FLAGS_OFFSET)) : null;
         } catch (Throwable e) {
             throw Posix.rethrow(e);
         }
