@@ -49,6 +49,11 @@ public final class AccessControl {
         return new GuardedNamespace(all, new Rights(this, all.users(), user));
     }
 
+    /** Returns the actions that {@code user}, in the form of {@link #as}, may attempt. */
+    public PermittedActions permitted(String user) {
+        return new PermittedActions(all, new Rights(this, all.users(), user));
+    }
+
     Actor actorOf(Rights rights) {
         return new UserActor(all, rights);
     }

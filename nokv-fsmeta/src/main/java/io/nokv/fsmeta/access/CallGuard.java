@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +64,23 @@ final class CallGuard {
             try (NamespaceView view = latest(all)) {
                 new StepRights(rights).requireWrite(view, mount, directory);
             }
+        }
+    }
+
+    /** Checks the right to set or remove the snapshot schedule of a directory. */
+    void requireSchedule(String mount, long directory) {
+        requireWrite(mount, directory);
+        if (!rights.isUnrestricted() && all.snapshotSchedules(mount).stream().anyMatch(
+                old -> old.rootInode() == directory && old.owner() != Principals.NO_ID && !rights.owns(old.owner()))) {
+            throw rights.notOwner("the snapshot schedule of directory " + directory);
+        }
+    }
+
+    /** Checks that a user who is no superuser may retire a snapshot. */
+    void requireRetire(NamespaceView latest, SnapshotInfo snapshot) {
+        requireWrite(snapshot.mount(), SnapshotPlace.governing(latest, snapshot));
+        if (snapshot.owner() != Principals.NO_ID && !rights.owns(snapshot.owner())) {
+            throw rights.notOwner("the snapshot of " + snapshot.rootInode() + " at version " + snapshot.readVersion());
         }
     }
 

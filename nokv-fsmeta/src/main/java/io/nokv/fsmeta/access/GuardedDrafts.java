@@ -44,11 +44,15 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
 
     @Override
     public DraftInfo drop(String mount, long draft, boolean keepFiles) {
+        requireDrop(mount, draft, keepFiles);
+        return guard.change(List.of(mount), () -> all.drafts().drop(mount, draft, keepFiles));
+    }
+
+    void requireDrop(String mount, long draft, boolean keepFiles) {
         rights.requireWholeTrees("dropping a draft");
         guard.requireWrite(mount, draft);
         if (!keepFiles && rights.changeable(mount) != null) {
             guard.requireWrite(mount, all.lookupInode(mount, draft, 0).parent());
         }
-        return guard.change(List.of(mount), () -> all.drafts().drop(mount, draft, keepFiles));
     }
 }

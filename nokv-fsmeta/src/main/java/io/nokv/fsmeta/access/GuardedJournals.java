@@ -33,7 +33,7 @@ record GuardedJournals(LocalNamespace all, Rights rights) implements Journals {
         }
     }
 
-    private void requireConsumer(String mount, String name) {
+    void requireConsumer(String mount, String name) {
         check(view -> new StepRights(rights).requireConsumer(view, mount, name));
     }
 

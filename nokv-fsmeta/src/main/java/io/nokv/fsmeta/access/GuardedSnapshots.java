@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RollbackResult;
@@ -69,12 +68,7 @@ interface GuardedSnapshots extends GuardedCalls {
 
     @Override
     default SnapshotSchedule scheduleSnapshots(String mount, long rootInode, int hourly, int daily, int weekly) {
-        guard().requireWrite(mount, rootInode);
-        if (!rights().isUnrestricted() && all().snapshotSchedules(mount).stream().anyMatch(
-                old -> old.rootInode() == rootInode && old.owner() != Principals.NO_ID
-                        && !rights().owns(old.owner()))) {
-            throw rights().notOwner("the snapshot schedule of directory " + rootInode);
-        }
+        guard().requireSchedule(mount, rootInode);
         return guard().change(List.of(mount), () -> all().scheduleSnapshots(mount, rootInode, hourly, daily, weekly));
     }
 
@@ -129,9 +123,10 @@ interface GuardedSnapshots extends GuardedCalls {
                 SnapshotInfo snapshot = view.snapshots(mount).stream()
                         .filter(one -> one.rootInode() == rootInode && one.readVersion() == readVersion).findAny()
                         .orElse(null);
-                guard().requireWrite(mount, snapshot == null ? rootInode : SnapshotPlace.governing(view, snapshot));
-                if (snapshot != null && snapshot.owner() != Principals.NO_ID && !rights().owns(snapshot.owner())) {
-                    throw rights().notOwner("the snapshot of " + rootInode + " at version " + readVersion);
+                if (snapshot == null) {
+                    guard().requireWrite(mount, rootInode);
+                } else {
+                    guard().requireRetire(view, snapshot);
                 }
             }
         }

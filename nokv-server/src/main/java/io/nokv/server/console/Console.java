@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.system.SystemClock;
+import io.nokv.fsmeta.access.PermittedActions;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -35,6 +37,11 @@ import java.util.function.Supplier;
 public final class Console implements Pages, AutoCloseable {
     private static final String API = Pages.BELOW + "api/";
     private static final String SAME_PAGE = "X-NoKV-Console";
+    /** The header with the secret of a sign-in. Unlike a cookie, it is not sent to other ports of the same host. */
+    private static final String SECRET = "X-NoKV-Secret";
+    private static final String SIGN_IN = "sign-in";
+    private static final String SIGN_OUT = "sign-out";
+    private static final Set<String> POSTS = Set.of("cancel", SIGN_IN, SIGN_OUT);
     private static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
     /** Writes 64-bit integers as strings, because JavaScript rounds numbers to 53 bits. */
@@ -58,14 +65,14 @@ public final class Console implements Pages, AutoCloseable {
             "statements.js", "hot.js", "past.js", "nodes.js", "controls.js", "files.js", "details.js", "diff.js",
             "sql.js", "results.js", "csv.js", "trash.js", "sessions.js", "query.js", "dialog.js", "snapshots.js",
             "search.js", "changes.js", "quotas.js", "users.js", "backups.js", "pipelines.js", "catalog.js",
-            "completion.js", "recent.js");
+            "completion.js", "recent.js", "signin.js", "versions.js", "review.js", "usage.js", "breakdown.js", "growth.js");
 
     /** Sums of large trees at a time: people who look must not slow clients down. */
     private static final int SUMS = 2;
     private static final long PATIENCE_SECONDS = 10;
 
     /** Someone who was let in. @param clients null while the server does not know the users */
-    private record Visitor(ConsoleClients clients, String user) {
+    private record Visitor(ConsoleClients clients, String user, boolean isSignedIn) {
         /** For everything but what {@code /metrics} tells anybody. */
         ConsoleClients known() {
             if (clients == null) {
@@ -77,6 +84,10 @@ public final class Console implements Pages, AutoCloseable {
 
         LocalNamespace namespace() {
             return known().access().as(user);
+        }
+
+        PermittedActions permitted() {
+            return known().access().permitted(user);
         }
 
         /** Whether he may see what {@code principal} does. */
@@ -92,6 +103,7 @@ public final class Console implements Pages, AutoCloseable {
     private final ConsoleHost host;
     private final History history = new History();
     private final DataPages dataPages = new DataPages();
+    private final SignIns signIns = new SignIns(new SystemClock());
     private final Semaphore sums = new Semaphore(SUMS, true);
 
     private Console(ConsoleHost host) {
@@ -128,27 +140,48 @@ public final class Console implements Pages, AutoCloseable {
         if (!path.startsWith(Pages.BELOW)) {
             return null;
         }
+        Visitor visitor = null;
         try {
-            Visitor visitor = letIn(request.caller());
-            return path.startsWith(API)
-                    ? signed(api(path.substring(API.length()), request, visitor), request, visitor)
-                    : FILES.getOrDefault(path, HttpAnswer.text(404, "page not found"));
+            requireSecureConnection(request.caller());
+            if (!path.startsWith(API)) {
+                // The files contain no data, and a browser needs them to show the sign-in form.
+                if (!isFromBrowser(request)) {
+                    letIn(request);
+                }
+                return FILES.getOrDefault(path, HttpAnswer.text(404, "page not found"));
+            }
+            String name = path.substring(API.length());
+            visitor = name.equals(SIGN_OUT) ? new Visitor(null, "", false) : letIn(request);
+            return signed(api(name, request, visitor), request, visitor);
         } catch (NamespaceException e) {
-            return HttpAnswer.text(status(e.reason()), e.getMessage());
+            HttpAnswer failure = HttpAnswer.text(status(e.reason()), e.getMessage());
+            if (failure.status() == 401 && (isFromBrowser(request) || request.header().apply(SECRET) != null)) {
+                // After a Basic challenge, the browser would cache the password and send it even after a sign-out.
+                return new HttpAnswer(401, failure.type(), failure.body(), Map.of("WWW-Authenticate", "NoKV-Sign-In"));
+            }
+            return visitor == null ? failure : signed(failure, request, visitor);
         }
     }
 
-    /** Adds the name of the user, which has letters, digits and _ . @ - only, and whether the page should offer actions. */
+    private static boolean isFromBrowser(PageRequest request) {
+        return request.header().apply("Sec-Fetch-Site") != null;
+    }
+
+    /** Adds the name of the user, which has letters, digits and _ . @ - only, and the pages and actions that the console should offer. */
     private HttpAnswer signed(HttpAnswer answer, PageRequest request, Visitor visitor) {
         Map<String, String> headers = new HashMap<>(answer.headers());
         headers.put("X-NoKV-User", Principals.name(visitor.user));
         headers.put("X-NoKV-Actions",
                 Boolean.toString(
                         visitor.clients != null && DataPages.isEnabled(request, host.config(), visitor.clients)));
+        headers.put("X-NoKV-Superuser", Boolean.toString(visitor.administrates()));
+        headers.put("X-NoKV-Own-Password",
+                Boolean.toString(visitor.clients != null && visitor.permitted().setOwnPassword()));
+        headers.put("X-NoKV-Signed-In", Boolean.toString(visitor.isSignedIn));
         return new HttpAnswer(answer.status(), answer.type(), answer.body(), headers);
     }
 
-    private Visitor letIn(Caller caller) {
+    private void requireSecureConnection(Caller caller) {
         if (host.config().tls().requireClientCertificate() && caller.certified() == null) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
                     "the server requires a client certificate signed by its certificate authority");
@@ -159,7 +192,55 @@ public final class Console implements Pages, AutoCloseable {
             throw new NamespaceException(Reason.NOT_PERMITTED,
                     "passwords are accepted only over TLS; enable TLS or use an SSH tunnel");
         }
-        return new Visitor(clients, clients == null ? "" : clients.logins().user(caller));
+    }
+
+    /** Authenticates a request by its sign-in if it has a current one, and otherwise by its own credentials. */
+    private Visitor letIn(PageRequest request) {
+        ConsoleClients clients = host.clients().stream().findFirst().orElse(null);
+        if (clients == null) {
+            return new Visitor(null, "", false);
+        }
+        Caller caller = request.caller();
+        String secret = request.header().apply(SECRET);
+        SignIns.Credentials stored = secret == null ? null : signIns.find(secret);
+        if (stored == null) {
+            return new Visitor(clients, clients.logins().user(caller), false);
+        }
+        try {
+            String user = clients.logins().user(
+                    new Caller(caller.confidential(), caller.certified(), stored.authorization(), caller.address()));
+            if (Principals.id(user) != stored.userId()) {
+                throw new NamespaceException(Reason.NOT_AUTHENTICATED, "the user has been dropped; sign in again");
+            }
+            return new Visitor(clients, user, true);
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.NOT_AUTHENTICATED) {
+                signIns.end(secret);
+            }
+            throw e;
+        }
+    }
+
+    /** Exchanges the credentials of the request, which {@link #letIn} has verified, for a secret. */
+    private HttpAnswer signIn(PageRequest request, Visitor visitor) {
+        visitor.known();
+        String authorization = request.caller().authorization();
+        if (authorization == null || visitor.isSignedIn || visitor.user.isEmpty()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, visitor.user.isEmpty()
+                    ? "the database has no users, so there is no need to sign in; reload the page"
+                    : "signing in needs an Authorization header, and no " + SECRET + " header of a current sign-in");
+        }
+        return json(Map.of("secret",
+                signIns.begin(new SignIns.Credentials(Principals.id(visitor.user), authorization))));
+    }
+
+    private HttpAnswer signOut(PageRequest request) {
+        String secret = request.header().apply(SECRET);
+        if (secret == null) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "signing out needs the header " + SECRET);
+        }
+        signIns.end(secret);
+        return json(Map.of("signed_out", true));
     }
 
     private static int status(Reason reason) {
@@ -178,7 +259,7 @@ public final class Console implements Pages, AutoCloseable {
         if (site != null && !site.equals("same-origin") && !site.equals("none")) {
             throw new NamespaceException(Reason.NOT_PERMITTED, "cross-site requests are not allowed");
         }
-        String method = name.equals("cancel") || DataPages.POSTS.contains(name) ? "POST" : "GET";
+        String method = POSTS.contains(name) || DataPages.POSTS.contains(name) ? "POST" : "GET";
         if (!request.method().equals(method)) {
             return new HttpAnswer(405, HttpAnswer.TEXT,
                     ("this resource accepts only " + method + "\n").getBytes(StandardCharsets.UTF_8),
@@ -193,6 +274,8 @@ public final class Console implements Pages, AutoCloseable {
             return json(EXACT_JSON, dataPages.respond(name, request, host, visitor.known(), visitor.user));
         }
         return switch (name) {
+            case SIGN_IN -> signIn(request, visitor);
+            case SIGN_OUT -> signOut(request);
             case "cancel" -> cancel(request, visitor);
             case "statements" -> json(new ShownStatements(host.config().log().slowMillis(),
                     statements(all -> all.running(visitor::knows)), statements(all -> all.slow(visitor::knows))));
@@ -201,7 +284,7 @@ public final class Console implements Pages, AutoCloseable {
                     Principals.name(visitor.user), visitor.administrates()));
             case "hot" -> json(HotPage.of(visitor.namespace(), visitor.known().hot().get()));
             case "past" ->
-                json(PastPage.of(visitor.namespace(), host.config().retentionMillis(), visitor.administrates(),
+                json(PastPage.of(visitor.namespace(), visitor.permitted(), host.config().retentionMillis(), visitor.administrates(),
                         visitor.known().holds().get(), host.store()));
             case "acls" -> json(acls(request, visitor));
             case "unconfirmed" -> json(unconfirmed(visitor));
@@ -314,14 +397,23 @@ public final class Console implements Pages, AutoCloseable {
     }
 
     private Space.Page space(Map<String, String> query, Visitor visitor) {
-        return new Space(visitor.namespace(), Principals.name(visitor.user)).page(query.get("mount"),
+        return new Space(visitor.namespace(), Principals.name(visitor.user), isAllocated(query)).page(query.get("mount"),
                 host.config().mount(),
                 query.get("path"), query.get("next"));
     }
 
     private LargestFiles.Page files(Map<String, String> query, LocalNamespace namespace) {
         return LargestFiles.of(namespace, query.getOrDefault("mount", host.config().mount()),
-                query.getOrDefault("path", "/"), query.get("next"));
+                query.getOrDefault("path", "/"), query.get("next"), isAllocated(query));
+    }
+
+    private static boolean isAllocated(Map<String, String> query) {
+        String bytes = query.getOrDefault("bytes", "apparent");
+        if (!bytes.equals("apparent") && !bytes.equals("allocated")) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "parameter \"bytes\" must be apparent or allocated, not \"" + bytes + "\"");
+        }
+        return bytes.equals("allocated");
     }
 
     private <T> T summing(Supplier<T> answer) {

@@ -1,7 +1,9 @@
 package io.nokv.server.console;
 
 import io.nokv.base.port.Scheduler;
+import io.nokv.fsmeta.access.PermittedActions;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class DataPages {
-    static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions", "backups");
+    static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions", "backups", "versions", "snapshots", "consumers");
     static final Set<String> POSTS = Set.of("sql", "interrupt", "restore");
 
     private static final int MAX_SQL_BYTES = 1 << 20;
+
+    /** The names of the consumers whose changes the user may requeue. */
+    record UsableConsumers(String mount, List<String> mounts, List<String> usable) {}
 
     private final SqlRuns runs = new SqlRuns();
     private final RequestSlots sqlSlots = new RequestSlots(8);
@@ -54,7 +60,7 @@ final class DataPages {
             });
         }
         return readSlots.run(principal, () -> onLongThread(data.scheduler(),
-                () -> call(name, query, host, clients.access().as(principal), data.scheduler())));
+                () -> call(name, query, host, clients.access().as(principal), clients.access().permitted(principal), data.scheduler())));
     }
 
     /** Returns whether the sender of a request may use the data pages. */
@@ -89,7 +95,7 @@ final class DataPages {
     }
 
     private static Object call(String name, Map<String, String> query, ConsoleHost host, LocalNamespace namespace,
-            Scheduler scheduler) {
+            PermittedActions may, Scheduler scheduler) {
         if (name.equals("backups")) {
             return BackupsPage.of(namespace, host.backups());
         }
@@ -99,14 +105,20 @@ final class DataPages {
         long version = number(query, "at");
         return switch (name) {
             case "mounts" -> choice;
-            case "browse" -> new FileBrowser(namespace, choice, version).list(query.containsKey("path") ? path : null,
+            case "browse" -> new FileBrowser(namespace, may, choice, version).list(query.containsKey("path") ? path : null,
                     number(query, "inode"), fileName(query, "from"));
-            case "entry" -> new FileBrowser(namespace, choice, version).details(path);
+            case "entry" -> new FileBrowser(namespace, may, choice, version).details(path);
             case "diff" -> DiffPage.of(namespace, choice.mount(), path, number(query, "since"), version,
                     number(query, "skip"), scheduler::makeWay);
-            case "trash" -> TrashPage.of(namespace, choice, config.trashMillis(), fileName(query, "after"));
+            case "trash" -> TrashPage.of(namespace, may, choice, config.trashMillis(), fileName(query, "after"));
             case "restore" -> Map.of("path",
                     TrashPage.restore(namespace, choice.mount(), fileName(query, "name"), query.get("to")));
+            case "versions" -> VersionsPage.of(namespace, may, choice, query.containsKey("path") ? path : null,
+                    number(query, "before"));
+            case "snapshots" -> CoveringSnapshots.of(namespace, choice, path);
+            case "consumers" -> new UsableConsumers(choice.mount(), choice.mounts(),
+                    namespace.journals().consumers(choice.mount()).stream().map(JournalConsumer::name)
+                            .filter(consumer -> may.useConsumer(choice.mount(), consumer)).toList());
             case "sessions" -> SessionsPage.of(namespace, choice, number(query, "after"));
             default -> throw new IllegalArgumentException(name);
         };

@@ -28,6 +28,19 @@ final class EscapedPaths {
         return view.lookupPath(mount, NameEscapes.unescape(path), false);
     }
 
+    /**
+     * Returns the inode of the directory at a path, following symlinks.
+     *
+     * @throws NamespaceException NOT_A_DIRECTORY if the path leads to something else
+     */
+    static long directory(NamespaceView view, String mount, String path) {
+        Entry entry = view.lookupPath(mount, NameEscapes.unescape(path), true);
+        if (!entry.attributes().isDirectory()) {
+            throw new NamespaceException(Reason.NOT_A_DIRECTORY, "not a directory: " + path);
+        }
+        return entry.inode();
+    }
+
     /** Returns one path of an inode, or null if it has no name that the user can see. */
     static @Nullable String of(NamespaceView view, String mount, long inode) {
         try {

@@ -1,6 +1,7 @@
 package io.nokv.server.console;
 
 import io.nokv.base.tree.Ancestors;
+import io.nokv.fsmeta.access.PermittedActions;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -38,15 +39,20 @@ final class FileBrowser {
      * @param snapshots those that contain the path, newest first
      */
     record Listing(String mount, List<String> mounts, List<Space.Step> way, @Nullable EntryDetails details,
-            List<Item> items, @Nullable String next, List<Snapshot> snapshots) {}
+            List<Item> items, @Nullable String next, List<Snapshot> snapshots, Permitted may) {}
+
+    /** The actions that the user may perform on the listed directory. */
+    record Permitted(boolean snapshot, boolean restore, boolean compare) {}
 
     private final LocalNamespace namespace;
+    private final PermittedActions may;
     private final MountChoice choice;
     private final String mount;
     private final long version;
 
     /** Creates a browser of {@code version}, or of the latest version if that is 0. */
-    FileBrowser(LocalNamespace namespace, MountChoice choice, long version) {
+    FileBrowser(LocalNamespace namespace, PermittedActions may, MountChoice choice, long version) {
+        this.may = may;
         this.namespace = namespace;
         this.choice = choice;
         this.mount = choice.mount();
@@ -71,7 +77,7 @@ final class FileBrowser {
             Set<Long> granted = path == null ? view.grantedDirectories(mount) : null;
             if (granted != null && !granted.contains(Namespace.ROOT_INODE)) {
                 return new Listing(mount, choice.mounts(), List.of(), null, grantedItems(view, granted), null,
-                        List.of());
+                        List.of(), new Permitted(false, false, false));
             }
             String found = locate(view, path == null ? "/" : path, inode);
             Entry entry = EscapedPaths.lookup(view, mount, found);
@@ -81,7 +87,8 @@ final class FileBrowser {
             return new Listing(mount, choice.mounts(), Space.way(view, mount, found),
                     EntryDetails.of(view, mount, found, entry.attributes()), items,
                     entries.size() > PAGE_SIZE ? entries.get(PAGE_SIZE).name().escaped() : null,
-                    snapshots(view, entry));
+                    snapshots(namespace, view, mount, entry.attributes().isDirectory() ? entry.inode() : entry.parent()),
+ new Permitted(may.write(mount, entry.inode()), may.replaceTree(mount, entry.inode()), may.compareTrees()));
         }
     }
 
@@ -125,13 +132,13 @@ final class FileBrowser {
         return items;
     }
 
-    private List<Snapshot> snapshots(NamespaceView view, Entry entry) {
+    /** Returns the newest snapshots of a directory and its ancestors, newest first. */
+    static List<Snapshot> snapshots(LocalNamespace namespace, NamespaceView view, String mount, long inode) {
         List<SnapshotInfo> all = namespace.snapshots(mount);
         if (all.isEmpty()) {
             return List.of();
         }
-        Set<Long> ancestors = LongStream.of(Ancestors.of(mount, directory -> parentOf(view, directory))
-                .path(entry.attributes().isDirectory() ? entry.inode() : entry.parent())).boxed()
+        Set<Long> ancestors = LongStream.of(Ancestors.of(mount, directory -> parentOf(view, mount, directory)).path(inode)).boxed()
                 .collect(Collectors.toSet());
         return all.stream().filter(snapshot -> ancestors.contains(snapshot.rootInode()))
                 .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_SNAPSHOTS)
@@ -139,7 +146,7 @@ final class FileBrowser {
                 .toList();
     }
 
-    private long parentOf(NamespaceView view, long directory) {
+    private static long parentOf(NamespaceView view, String mount, long directory) {
         List<Long> parents = directory == Namespace.ROOT_INODE ? List.of() : view.parentsOf(mount, directory);
         return parents.isEmpty() ? Ancestors.NONE : parents.getFirst();
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.ToLongFunction;
 
 /** The files of one directory that fill the most space. A large directory is answered in several pages, each with the largest of its part. */
 final class LargestFiles {
@@ -29,10 +30,11 @@ final class LargestFiles {
     record Page(List<File> files, String next) {}
 
     /** @param next of the page before; null for the first one */
-    static Page of(LocalNamespace namespace, String mount, String path, String next) {
+    static Page of(LocalNamespace namespace, String mount, String path, String next, boolean isAllocated) {
+        ToLongFunction<Entry> bytes = entry -> isAllocated ? entry.attributes().facts().countedBytes() : entry.attributes().size();
         long began = System.nanoTime();
         PriorityQueue<Entry> largest = new PriorityQueue<>(
-                Comparator.comparingLong((Entry entry) -> entry.attributes().size()));
+                Comparator.comparingLong(bytes));
         String goesOn = null;
         try (NamespaceView view = namespace.view(0)) {
             long directory = view.lookupPath(mount, NameEscapes.unescape(path), true).inode();
@@ -54,7 +56,7 @@ final class LargestFiles {
         }
         List<File> files = new ArrayList<>();
         largest.forEach(entry -> files
-                .add(new File(NameEscapes.escape(entry.name().bytes()), entry.attributes().size())));
+                .add(new File(NameEscapes.escape(entry.name().bytes()), bytes.applyAsLong(entry))));
         files.sort(Comparator.comparingLong(File::bytes).reversed().thenComparing(File::name));
         return new Page(files, goesOn);
     }

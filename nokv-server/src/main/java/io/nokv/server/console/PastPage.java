@@ -1,5 +1,7 @@
 package io.nokv.server.console;
 
+import io.nokv.fsmeta.access.PermittedActions;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NameEscapes;
@@ -11,6 +13,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.lsm.EngineStats;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What of the past can be read, and who keeps more of it than the configuration says.
@@ -22,7 +25,7 @@ import java.util.List;
  * @param log who keeps how much of the log
  */
 record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Snapshot> snapshots, List<Reader> readers,
-        List<Reader> files, List<Log> log) {
+        List<Reader> files, List<Log> log, List<Draft> drafts) {
 
     /**
      * @param path null when the directory is gone
@@ -30,7 +33,14 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
      * @param root the inode of the directory, also as text
      */
     record Snapshot(String mount, String path, String label, long version, String at, String root,
-            long createdMillis) {}
+            long createdMillis, boolean fixed, boolean mayRestore, boolean mayRetire) {}
+
+    /**
+     * A draft, which keeps its base version as a snapshot does.
+     *
+     * @param path null when the directory is gone
+     */
+    record Draft(String mount, @Nullable String path, long baseMillis) {}
 
     /** @param sinceMillis the version that is read, or when reading began */
     record Reader(String name, long sinceMillis) {}
@@ -38,15 +48,20 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
     record Log(String name, long bytes) {}
 
     /** @param namespace as the user has it */
-    static PastPage of(LocalNamespace namespace, long retentionMillis, boolean administrator,
+    static PastPage of(LocalNamespace namespace, PermittedActions may, long retentionMillis, boolean administrator,
             List<History.Hold> holds, EngineStats store) {
         List<Snapshot> snapshots = new ArrayList<>();
+        List<Draft> drafts = new ArrayList<>();
         try (NamespaceView view = namespace.view(0)) {
             for (Mount mount : view.mounts()) {
+                for (DraftInfo draft : namespace.drafts().list(mount.name())) {
+                    drafts.add(new Draft(mount.name(), EscapedPaths.of(view, mount.name(), draft.inode()),
+                            millis(draft.baseVersion())));
+                }
                 for (SnapshotInfo info : view.snapshots(mount.name())) {
                     snapshots.add(new Snapshot(mount.name(), path(view, info), info.label(), info.readVersion(),
                             Long.toString(info.readVersion()), Long.toString(info.rootInode()),
-                            info.createdAtMillis()));
+                            info.createdAtMillis(), info.isFixed(), may.replaceTree(mount.name(), info.rootInode()), may.retire(info)));
                 }
             }
         }
@@ -60,7 +75,7 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
                 !administrator
                         ? null
                         : store.log().kept().holds().stream().filter(hold -> hold.bytes() > 0)
-                                .map(hold -> new Log(hold.name(), hold.bytes())).toList());
+                                .map(hold -> new Log(hold.name(), hold.bytes())).toList(), drafts);
     }
 
     private static String path(NamespaceView view, SnapshotInfo info) {

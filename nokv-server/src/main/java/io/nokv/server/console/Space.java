@@ -77,10 +77,15 @@ final class Space {
 
     private final LocalNamespace namespace;
     private final String user;
+    private final boolean isAllocated;
     private final long began = System.nanoTime();
 
-    /** @param namespace as the user has it */
-    Space(LocalNamespace namespace, String user) {
+    /**
+     * @param namespace as the user has it
+     * @param isAllocated whether all bytes are allocated bytes instead of apparent sizes
+     */
+    Space(LocalNamespace namespace, String user, boolean isAllocated) {
+        this.isAllocated = isAllocated;
         this.namespace = namespace;
         this.user = user;
     }
@@ -156,7 +161,7 @@ final class Space {
     }
 
     /** What was removed counts for the mount until it is gone for good, and no listing has it. */
-    private static void addTrash(NamespaceView view, String mount, List<Part> parts) {
+    private void addTrash(NamespaceView view, String mount, List<Part> parts) {
         Entry trash;
         try {
             trash = view.lookupPath(mount, TRASH, false);
@@ -169,7 +174,7 @@ final class Space {
         }
     }
 
-    private static Part part(NamespaceView view, String mount, String name, long directory) {
+    private Part part(NamespaceView view, String mount, String name, long directory) {
         long start = System.nanoTime();
         try {
             DiskUsage usage = view.du(mount, directory, () -> {
@@ -177,16 +182,17 @@ final class Space {
                     throw new TooLong();
                 }
             });
-            return new Part(name, usage.files(), usage.directories(), usage.bytes());
+            return new Part(name, usage.files(), usage.directories(), isAllocated ? usage.allocatedBytes() : usage.bytes());
         } catch (TooLong e) {
             return new Part(name, 0, 0, -1);
         }
     }
 
-    private static Own own(NamespaceView view, String mount, long directory, long subdirectories) {
+    private Own own(NamespaceView view, String mount, long directory, long subdirectories) {
         try (Rows<DirectoryCount> counts = view.countBelow(mount, directory, 1)) {
             long entries = 0;
-            long bytes = 0;
+            // A directory's counters have only the apparent sizes of its entries.
+            long bytes = isAllocated ? -1 : 0;
             for (DirectoryCount count = counts.next(); count != null; count = counts.next()) {
                 entries += count.entries();
                 bytes = bytes < 0 || count.bytes() == DirectoryCount.UNKNOWN ? -1 : bytes + count.bytes();

@@ -1,5 +1,6 @@
 package io.nokv.server.console;
 
+import io.nokv.fsmeta.access.PermittedActions;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
@@ -34,9 +35,9 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
      * @param usage null if the page ran out of time to sum it
      */
     record Removed(String name, String path, @Nullable String origin, FileType type, long removedNs,
-            @Nullable DiskUsage usage) {}
+            @Nullable DiskUsage usage, boolean mayRestore) {}
 
-    static TrashPage of(LocalNamespace namespace, MountChoice choice, long keptMillis, @Nullable FileName after) {
+    static TrashPage of(LocalNamespace namespace, PermittedActions may, MountChoice choice, long keptMillis, @Nullable FileName after) {
         String mount = choice.mount();
         long start = System.nanoTime();
         try (NamespaceView view = namespace.view(0)) {
@@ -52,7 +53,7 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
                     items.add(new Removed(name, "/.trash/" + name + "/" + entry.name().escaped(),
                             parent == null ? null : EscapedPaths.join(parent, entry.name().escaped()),
                             entry.attributes().type(), holder.attributes().createdNs(),
-                            usage(view, mount, entry, start)));
+                            usage(view, mount, entry, start), may.write(mount, holder.inode())));
                 }
             }
             return new TrashPage(mount, choice.mounts(), keptMillis, items,

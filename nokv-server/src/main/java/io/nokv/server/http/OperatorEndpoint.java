@@ -155,7 +155,7 @@ public final class OperatorEndpoint implements AutoCloseable {
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
             answer.headers().forEach(exchange.getResponseHeaders()::set);
-            if (answer.status() == 401) {
+            if (answer.status() == 401 && !answer.headers().containsKey("WWW-Authenticate")) {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"NoKV\", charset=\"UTF-8\"");
             }
             if (answer.status() == 405) {

@@ -1,7 +1,7 @@
-// Lines over the last ten minutes.
+// Lines over time.
 
 import { el, svg } from './page.js';
-import { clock } from './text.js';
+import { clock, date } from './text.js';
 
 const MINUTES = 10;
 const WIDTH = 600;
@@ -33,6 +33,9 @@ export class Chart {
     this.mark = svg('line', { class: 'mark', y1: 0, y2: HEIGHT, visibility: 'hidden' });
     this.paths = lines.map((_, i) => svg('path', { class: `line line-${i + 1}` }));
     this.values = lines.map(() => el('b', {}));
+    this.axis = el('div', { class: 'axis', 'aria-hidden': 'true' }, el('span', {}, `${MINUTES} min ago`), el('span', {}, 'now'));
+    this.spanMillis = MINUTES * 60_000;
+    this.formatTime = clock;
     this.plot = el('div', {
       class: 'plot', tabindex: 0, role: 'slider', 'aria-label': title, 'aria-valuemin': 0,
       onkeydown: (event) => this.key(event), onpointermove: (event) => this.point(event),
@@ -43,7 +46,17 @@ export class Chart {
       el('figcaption', {}, el('h3', {}, title), this.when),
       el('ul', { class: 'legend' }, ...lines.map((line, i) =>
         el('li', {}, lines.length > 1 ? el('i', { class: `key key-${i + 1}` }) : null, lines.length > 1 ? `${line.name} ` : null, this.values[i]))),
-      this.plot, el('div', { class: 'axis', 'aria-hidden': 'true' }, el('span', {}, `${MINUTES} min ago`), el('span', {}, 'now')));
+      this.plot, this.axis);
+  }
+
+  /** Draws one series from its first time to its last, with a dot for each value. */
+  updateRange(history) {
+    const [first, last] = [history.at[0], history.at.at(-1)];
+    this.spanMillis = Math.max(1, last - first);
+    this.formatTime = date;
+    this.axis.replaceChildren(el('span', {}, first === last ? '' : date(first)), el('span', {}, date(last)));
+    this.update(history, last);
+    this.paths[0].after(svg('path', { class: 'line line-1 dots', d: this.paths[0].getAttribute('d').replace(/[ML]([\d.]+ [\d.]+)(h0)?/g, 'M$1h0') }));
   }
 
   /** @param history of the answer @param now in milliseconds of the server's clock */
@@ -71,7 +84,7 @@ export class Chart {
   }
 
   x(step) {
-    return WIDTH * (1 - (this.now - this.history.at[step]) / (MINUTES * 60_000));
+    return WIDTH * (1 - (this.now - this.history.at[step]) / this.spanMillis);
   }
 
   look(step) {
@@ -111,7 +124,7 @@ export class Chart {
     texts.forEach((text, i) => {
       this.values[i].textContent = text;
     });
-    const when = at < 0 ? '' : clock(this.history.at[at]);
+    const when = at < 0 ? '' : this.formatTime(this.history.at[at]);
     this.when.textContent = this.at === null ? '' : when;
     if (this.at !== null && at >= 0) {
       this.mark.setAttribute('x1', this.x(at));

@@ -1,6 +1,6 @@
 // Shows the page that the address names.
 
-import { el, notice, to } from './page.js';
+import { el, notice, secret, to, visitor } from './page.js';
 import { backups } from './backups.js';
 import { files } from './files.js';
 import { hot } from './hot.js';
@@ -10,31 +10,56 @@ import { past } from './past.js';
 import { pipelines } from './pipelines.js';
 import { quotas } from './quotas.js';
 import { sessions } from './sessions.js';
+import { restart, signIn, signInForm, signOut } from './signin.js';
 import { space } from './space.js';
 import { sql } from './sql.js';
 import { statements } from './statements.js';
 import { trash } from './trash.js';
 import { shown } from './text.js';
 import { users } from './users.js';
+import { versions } from './versions.js';
 
-const PAGES = {
-  overview: ['Overview', overview], files: ['Files', files], sql: ['SQL', sql], space: ['Space', space], history: ['History', past],
-  trash: ['Trash', trash], quotas: ['Quotas', quotas], users: ['Users', users], backups: ['Backups', backups], pipelines: ['Pipelines', pipelines],
-  sessions: ['Sessions', sessions], statements: ['Statements', statements], hot: ['Hot directories', hot], nodes: ['Nodes', nodes],
+const always = () => true;
+const withData = () => visitor.mayAct;
+/** For each group, its pages with their titles, the functions that draw them, and whether the user can use them. */
+const GROUPS = {
+  Data: {
+    files: ['Files', files, withData], space: ['Space', space, always], versions: ['Versions', versions, withData], sql: ['SQL', sql, withData],
+    pipelines: ['Pipelines', pipelines, withData], trash: ['Trash', trash, withData], quotas: ['Quotas', quotas, withData],
+  },
+  Operation: {
+    overview: ['Overview', overview, always], users: ['Users', users, withData], backups: ['Backups', backups, () => visitor.mayAct && visitor.isSuperuser],
+    history: ['History', past, always], sessions: ['Sessions', sessions, withData], statements: ['Statements', statements, always],
+    hot: ['Hot directories', hot, always], nodes: ['Nodes', nodes, always],
+  },
 };
+const PAGES = Object.assign({}, ...Object.values(GROUPS));
 
 const main = document.getElementById('main');
-const links = Object.entries(PAGES).map(([name, [title]]) => el('a', { href: to(name) }, title));
-document.getElementById('pages').append(...links.map((link) => el('li', {}, link)));
+const menu = document.getElementById('pages');
+const signOutButton = document.getElementById('sign-out');
+const links = new Map(Object.entries(PAGES).map(([name, [title]]) => [name, el('a', { href: to(name) }, title)]));
+// Every data page explains why it is disabled.
+const missing = el('a', { href: to('files'), class: 'missing' }, 'Why are pages missing?');
+menu.append(...Object.entries(GROUPS).map(([group, pages]) => el('div', { class: 'group' }, el('span', { id: `group-${group}` }, group),
+  el('ul', { 'aria-labelledby': `group-${group}` }, ...Object.keys(pages).map((name) => el('li', {}, links.get(name)))))), missing);
+
+function showVisitor() {
+  const isFirst = menu.hidden;
+  menu.hidden = !visitor.isKnown;
+  links.forEach((link, name) => { link.parentElement.hidden = !PAGES[name][2](); });
+  missing.hidden = visitor.mayAct;
+  document.getElementById('who').textContent = visitor.user;
+  signOutButton.hidden = !visitor.isSignedIn;
+  if (isFirst) {
+    menu.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }
+}
 
 let leaving = new AbortController();
 
 async function show(isFirst) {
   const [name, query] = location.hash.slice(1).split(/\?(.*)/s);
-  if (name === 'main') {
-    main.focus();
-    return;
-  }
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
@@ -86,4 +111,45 @@ addEventListener('changed', async ({ detail }) => {
   done.textContent = detail;
 });
 done.addEventListener('click', () => { done.textContent = ''; });
-show(true);
+// The address must keep naming the page, which is redrawn from it.
+document.querySelector('.skip').addEventListener('click', (event) => {
+  event.preventDefault();
+  main.focus();
+});
+addEventListener('visitor', showVisitor);
+addEventListener('unauthenticated', () => {
+  if (main.querySelector('.sign-in') !== null) {
+    return;
+  }
+  leaving.abort();
+  document.querySelector('dialog')?.close();
+  const previous = visitor.user;
+  const hasEnded = secret.get() !== null;
+  Object.assign(visitor, { isKnown: false, user: '', isSignedIn: false });
+  showVisitor();
+  document.title = 'Sign in – NoKV';
+  main.removeAttribute('aria-busy');
+  main.replaceChildren(signInForm(hasEnded, () => (previous === '' || previous === visitor.user ? show(false) : restart())));
+  main.querySelector('[data-focus]').focus();
+});
+signOutButton.addEventListener('click', () => {
+  // Leaving the page cancels its statements, which needs the sign-in.
+  leaving.abort();
+  signOut().catch((error) => main.prepend(notice('problem', `You are still signed in. ${shown(error.message)}`)));
+});
+// Another tab has signed out, or has signed in.
+addEventListener('storage', ({ key, newValue }) => {
+  if (key === secret.KEY && (newValue === null ? visitor.isSignedIn : !visitor.isKnown)) {
+    restart();
+  }
+});
+
+showVisitor();
+const address = new URL(document.URL);
+if (address.username === '') {
+  show(true);
+} else {
+  // The address has a user and a password. They must not stay in it, or they would sign in again after a sign-out.
+  signIn(decodeURIComponent(address.username), decodeURIComponent(address.password)).catch(() => {})
+    .then(() => location.replace(location.origin + location.pathname + location.hash));
+}

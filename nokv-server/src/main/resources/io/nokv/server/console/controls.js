@@ -1,6 +1,6 @@
 // Controls that several pages share.
 
-import { ask, el, notice, svg, to } from './page.js';
+import { ask, el, notice, svg, to, visitor } from './page.js';
 import { count, shown } from './text.js';
 
 const ICONS = {
@@ -50,17 +50,52 @@ export function pager(first, next) {
     first === null ? null : el('a', { href: first }, 'First page'), next === null ? null : el('a', { id: 'next', href: next }, 'Next page'));
 }
 
-/** Returns a table that scrolls sideways. A column is a title and an optional class; a row is a list of cells. */
-export function grid(label, columns, rows) {
-  return el('div', { class: 'scroll', role: 'region', 'aria-label': label, tabindex: 0 }, el('table', { class: 'grid-table' },
+/** Returns links to the other pages about a directory. `path` is null or undefined for the top of the mount. */
+export function relatedPages(current, mount, path) {
+  return !visitor.mayAct ? null : el('nav', { class: 'related', 'aria-label': 'This directory on other pages' },
+    ...[['files', 'Files'], ['space', 'Space'], ['versions', 'Versions']].map(([page, title]) =>
+      el('a', { href: to(page, { mount, path }), 'aria-current': page === current ? 'true' : null }, title)));
+}
+
+/** Returns a group of radio buttons. `options` are pairs of value and text. */
+export function segments(id, label, options, current, change) {
+  return el('div', { class: 'field', role: 'radiogroup', 'aria-label': label }, el('span', { 'aria-hidden': 'true' }, label), el('div', { class: 'choice' },
+    ...options.map(([value, text]) => el('label', {},
+      el('input', { id: `${id}-${value}`, type: 'radio', name: id, value, checked: value === current, onchange: () => change(value) }), el('span', {}, text)))));
+}
+
+/** Returns the SQL of a view, folded. Its texts must come from `visibleLiteral`. */
+export function offeredSql(mount, text) {
+  return el('details', { class: 'offer' }, el('summary', {}, 'Show the SQL'), el('pre', { class: 'scroll plan', tabindex: 0 }, text),
+    visitor.mayAct ? el('a', { href: to('sql', { mount, q: text }) }, 'Open it on the SQL page') : null);
+}
+
+/**
+ * Returns a table that scrolls sideways. A column is a title and an optional class; a row is a list of cells. A column of actions is omitted if it has none.
+ *
+ * @param isStacked whether a phone shows each row as a block
+ */
+export function grid(label, allColumns, allRows, isStacked = false) {
+  const width = allColumns.length - (allColumns.at(-1)[0] === 'Actions' && allRows.every((cells) => !cells.at(-1)?.hasChildNodes()) ? 1 : 0);
+  const columns = allColumns.slice(0, width);
+  const rows = allRows.map((cells) => cells.slice(0, width));
+  return el('div', { class: 'scroll', role: 'region', 'aria-label': label, tabindex: 0 }, el('table', { class: isStacked ? 'grid-table stacked' : 'grid-table' },
     el('thead', {}, el('tr', {}, ...columns.map(([title, kind]) => el('th', { scope: 'col', class: kind }, title)))),
-    el('tbody', {}, ...rows.map((cells) => el('tr', {}, ...cells.map((cell, i) => el('td', { class: columns[i][1] }, cell)))))));
+    el('tbody', {}, ...rows.map((cells) => el('tr', {}, ...cells.map((cell, i) => el('td', { class: columns[i][1], 'data-label': columns[i][0] }, cell === '' ? null : cell)))))));
 }
 
 /** Returns a card with a title, `notes`, and a grid, or the text `none` if there are no rows. */
 export function listCard(title, none, columns, rows, ...notes) {
   return el('section', { class: 'card stack', 'aria-label': title }, el('h2', {}, title), ...notes,
-    rows.length === 0 ? el('p', { class: 'quiet' }, none) : grid(title, columns, rows));
+    rows.length === 0 ? el('p', { class: 'quiet' }, none) : grid(title, columns, rows, true));
+}
+
+/** Adds a button beside the title of a card, and returns the card. */
+export function withAction(card, button) {
+  const title = card.querySelector('h2');
+  title.classList.add('grow');
+  card.prepend(el('div', { class: 'tools' }, title, button));
+  return card;
 }
 
 /** Returns a warning if the server omitted rows of a query, and otherwise null. */

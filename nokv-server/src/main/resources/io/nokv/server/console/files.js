@@ -1,19 +1,13 @@
 // The file browser: a directory at one version, or its differences between two.
 
 import { changes } from './changes.js';
-import { crumbs, dropDown, icon, mountChoice, name, pager } from './controls.js';
+import { crumbs, dropDown, icon, mountChoice, name, pager, relatedPages } from './controls.js';
 import { details } from './details.js';
 import { differences } from './diff.js';
 import { ask, el, notice, to } from './page.js';
 import { computedPage, isComputed, viewOf } from './search.js';
-import { describeSnapshot, restoreVersion, takeSnapshot } from './snapshots.js';
+import { describeSnapshot, restoreVersion, takeSnapshot, versionOptions } from './snapshots.js';
 import { bytes, date, exact, permissions, shown } from './text.js';
-
-/** Returns the snapshots as options, and `current` too if it is the version of none. */
-function versions(snapshots, current) {
-  const options = snapshots.map((one) => [one.version, `${shown(one.label) || 'Unlabeled'} (${date(Number(one.created_millis))})`]);
-  return current === null || options.some(([version]) => version === current) ? options : [[current, `Version ${current}`], ...options];
-}
 
 function versionChoices(listing, where) {
   if (listing.details === null) {
@@ -21,11 +15,11 @@ function versionChoices(listing, where) {
   }
   const { stat } = listing.details;
   const go = (choices) => { location.hash = to('files', { ...where, ...choices }); };
-  const others = versions(listing.snapshots, where.since).filter(([version]) => version !== where.at || version === where.since);
+  const others = versionOptions(listing.snapshots, where.since).filter(([version]) => version !== where.at || version === where.since);
   return [
-    dropDown('version', 'Version', [['', 'Latest'], ...versions(listing.snapshots, where.at)], where.at ?? '',
+    dropDown('version', 'Version', [['', 'Latest'], ...versionOptions(listing.snapshots, where.at)], where.at ?? '',
       (at) => go({ at: at || null, inode: stat.inode })),
-    stat.type !== 'DIRECTORY' || others.length === 0 ? null
+    stat.type !== 'DIRECTORY' || others.length === 0 || !listing.may.compare ? null
       : dropDown('since', 'Compare with', [['', 'No comparison'], ...others], where.since ?? '', (since) => go({ since: since || null }))];
 }
 
@@ -62,8 +56,10 @@ function directoryAction(listing, where) {
   }
   const target = { mount: where.mount, path: where.path, inode: listing.details.stat.inode };
   const snapshot = listing.snapshots.find((one) => one.version === where.at);
-  return where.at === null ? takeSnapshot(target)
-    : restoreVersion('Restore this version', null, target, where.at, snapshot ? describeSnapshot(snapshot) : `version ${where.at}`);
+  if (where.at === null) {
+    return listing.may.snapshot ? takeSnapshot(target) : null;
+  }
+  return listing.may.restore ? restoreVersion('Restore this version', null, target, where.at, snapshot ? describeSnapshot(snapshot) : `version ${where.at}`) : null;
 }
 
 /** Returns a column heading that sorts by `sort`, or reverses the order. Sizes and times start with the largest. */
@@ -175,9 +171,10 @@ export async function files(page, query, signal) {
   }
   page.append(el('h1', { class: 'unseen' }, 'Files'),
     el('div', { class: 'tools' }, crumbs(listing, (path) => to('files', { ...where, path, search: null })),
-      isDirectory && listing.details !== null ? searchField(where) : null, isDirectory ? jump(where) : null),
-    el('div', { class: 'tools' }, mountChoice('files', listing), ...versionChoices(listing, where),
-      where.at === null ? null : el('span', { class: 'badge past' }, 'Historical version'), el('span', { class: 'grow' }), directoryAction(listing, where)));
+      isDirectory ? relatedPages('files', where.mount, where.path) : null, mountChoice('files', listing)),
+    el('div', { class: 'tools' }, ...versionChoices(listing, where),
+      where.at === null ? null : el('span', { class: 'badge past' }, 'Historical version'), el('span', { class: 'grow' }), directoryAction(listing, where)),
+    el('div', { class: 'tools finders' }, isDirectory && listing.details !== null ? searchField(where) : null, isDirectory ? jump(where) : null));
   if (problem !== null) {
     page.append(problem);
   } else if (!isDirectory) {

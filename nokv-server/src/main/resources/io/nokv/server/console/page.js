@@ -32,8 +32,33 @@ export function to(page, query = {}) {
 /** The options of a request that changes something. A page of another site cannot send the header. */
 export const POST = { method: 'POST', headers: { 'X-NoKV-Console': '1' } };
 
-/** The user of the last response, and whether `http.dataPages` allows actions from this browser. */
-export const visitor = { user: '', mayAct: false };
+/** The user of the last response. `mayAct` says whether `http.dataPages` allows data pages and actions in this browser. */
+export const visitor = { isKnown: false, user: '', mayAct: false, isSuperuser: false, maySetPassword: false, isSignedIn: false };
+
+/** The secret of the sign-in. All tabs of this origin share it, unless the browser forbids storage. */
+export const secret = {
+  KEY: 'nokv.secret',
+  ofTab: null,
+  get() {
+    try {
+      return localStorage.getItem(this.KEY) ?? this.ofTab;
+    } catch {
+      return this.ofTab;
+    }
+  },
+  set(value) {
+    this.ofTab = null;
+    try {
+      if (value === null) {
+        localStorage.removeItem(this.KEY);
+      } else {
+        localStorage.setItem(this.KEY, value);
+      }
+    } catch {
+      this.ofTab = value;
+    }
+  },
+};
 
 /** What the server refused, in its words. */
 export class Refusal extends Error {
@@ -57,19 +82,26 @@ function address(name, query) {
 export async function ask(name, query = {}, options = {}) {
   let response;
   try {
-    response = await fetch(address(name, query), options);
+    response = await fetch(address(name, query), { ...options, headers: { ...options.headers, 'X-NoKV-Secret': secret.get() ?? 'none' } });
   } catch (error) {
     if (error.name === 'AbortError') {
       throw error;
     }
     throw new Refusal(0, 'The server is not responding.');
   }
+  if (response.status === 401 && name !== 'sign-in') {
+    dispatchEvent(new Event('unauthenticated'));
+  } else if (response.headers.has('X-NoKV-Actions') && name !== 'sign-out') {
+    const is = (header) => response.headers.get(`X-NoKV-${header}`) === 'true';
+    Object.assign(visitor, {
+      isKnown: true, user: response.headers.get('X-NoKV-User') ?? '', mayAct: is('Actions'), isSuperuser: is('Superuser'), maySetPassword: is('Own-Password'),
+      isSignedIn: is('Signed-In'),
+    });
+    dispatchEvent(new Event('visitor'));
+  }
   if (!response.ok) {
     throw new Refusal(response.status, (await response.text()).trim());
   }
-  visitor.user = response.headers.get('X-NoKV-User') ?? '';
-  visitor.mayAct = response.headers.get('X-NoKV-Actions') === 'true';
-  document.getElementById('who').textContent = visitor.user;
   return response.json();
 }
 

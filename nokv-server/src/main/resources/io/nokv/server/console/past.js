@@ -1,5 +1,6 @@
 // Snapshots, and who else keeps the past.
 
+import { listCard, name } from './controls.js';
 import { actions } from './dialog.js';
 import { ask, el, table, to, visitor } from './page.js';
 import { describeSnapshot, restoreVersion, retireSnapshot } from './snapshots.js';
@@ -10,9 +11,14 @@ function section(id, title, about, columns, rows, none) {
     rows.length === 0 ? el('p', { class: 'quiet' }, none) : table(columns, rows));
 }
 
+function directory({ mount, path }) {
+  return path === null ? '(deleted directory)' : visitor.mayAct ? el('a', { href: to('versions', { mount, path }) }, name(`${mount}:${path}`)) : name(`${mount}:${path}`);
+}
+
 function snapshotActions(one) {
   const isInTree = one.path !== null && !one.path.startsWith('/.trash/');
-  return actions(isInTree ? restoreVersion('Restore', describeSnapshot(one), { ...one, inode: one.root }, one.at, describeSnapshot(one)) : null, retireSnapshot(one));
+  return actions(isInTree && one.may_restore ? restoreVersion('Restore', describeSnapshot(one), { ...one, inode: one.root }, one.at, describeSnapshot(one)) : null,
+    one.may_retire ? retireSnapshot(one) : null);
 }
 
 export async function past(page, _, signal) {
@@ -22,14 +28,13 @@ export async function past(page, _, signal) {
   page.append(el('h1', {}, 'History'),
     el('p', {}, `Historical versions are kept for ${time(answer.retention_millis / 1000)}. All versions are readable`,
       answer.oldest_millis === 0 ? '.' : ` from ${date(answer.oldest_millis)}.`),
-    section('snapshots', 'Snapshots', 'A snapshot keeps one version of a directory readable until the snapshot is retired. To take one, open the directory on the Files page.',
-      ['Directory', 'Label', 'Created', 'Changes', ...(visitor.mayAct ? ['Actions'] : [])],
-      answer.snapshots.toSorted((a, b) => a.created_millis - b.created_millis).map((one) => [
-        one.path === null ? '(deleted directory)'
-          : el('a', { href: to('files', { mount: one.mount, path: one.path, at: one.at }) }, el('bdi', {}, shown(`${one.mount}:${one.path}`))),
-        el('bdi', {}, shown(one.label)), date(one.created_millis),
-        one.path === null ? '' : el('a', { href: to('files', { mount: one.mount, path: one.path, since: one.at }) }, 'Compare'),
-        ...(visitor.mayAct ? [snapshotActions(one)] : [])]), 'There are no snapshots.'));
+    listCard('Snapshots', 'There are no snapshots.', [['Directory', 'long'], ['Label', 'long'], ['Created'], ['Actions', 'number']],
+      answer.snapshots.toSorted((a, b) => a.created_millis - b.created_millis).map((one) => [directory(one), name(one.label), date(one.created_millis),
+        visitor.mayAct ? snapshotActions(one) : null]),
+      el('p', { class: 'quiet' }, 'These are the snapshots of all mounts, oldest first. Each keeps its version from being deleted.')),
+    answer.drafts.length === 0 ? '' : listCard('Drafts', '', [['Draft', 'long'], ['Base version']],
+      answer.drafts.toSorted((a, b) => a.base_millis - b.base_millis).map((one) => [directory(one), date(one.base_millis)]),
+      el('p', { class: 'quiet' }, 'A draft keeps the version of its creation or last merge, as a snapshot does.')));
   if (answer.readers) {
     page.append(
       section('readers', 'Readers of old versions', 'Garbage collection keeps the versions that these transactions, cursors and comparisons read.',

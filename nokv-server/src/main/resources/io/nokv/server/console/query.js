@@ -1,4 +1,4 @@
-// Runs SQL as the user who is logged in. Values enter a statement only through literal, identifier and integer.
+// Runs SQL as the user who is logged in. Values enter a statement only through the functions of this file.
 
 import { ask, POST, Refusal } from './page.js';
 
@@ -35,6 +35,17 @@ function quoted(text, quote) {
 
 export function literal(text) {
   return quoted(text, "'");
+}
+
+/** Returns an expression for a text in which no character is hidden, for SQL that the user reads, copies or edits. */
+export function visibleLiteral(text) {
+  const parts = text.split(/([\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}])/u).map((part, i) => (i % 2 === 0 ? literal(part) : `chr(${part.codePointAt(0)})`));
+  return parts.length === 1 ? parts[0] : `(${parts.filter((part) => part !== "''").join(' || ')})`;
+}
+
+/** Returns an expression for the current path of an inode, so that a rename cannot redirect an action. */
+export function pathOf({ mount, inode }) {
+  return `PATH_OF(${literal(mount)}, ${integer(inode)})`;
 }
 
 export function identifier(text) {

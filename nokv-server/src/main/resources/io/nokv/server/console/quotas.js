@@ -2,7 +2,7 @@
 
 import { directoryAt, incomplete, listCard, mountChoice, name } from './controls.js';
 import { action, actions, choice, field } from './dialog.js';
-import { ask, el, meter, to } from './page.js';
+import { ask, el, meter, to, visitor } from './page.js';
 import { integer, literal, read, write } from './query.js';
 import { bytes, exact } from './text.js';
 
@@ -66,7 +66,7 @@ function usage(used, limit, format) {
 /** Returns the cells after the first. `condition` selects the quota in `table`. */
 function cells(mount, quota, subject, table, condition) {
   const strong = () => el('b', {}, name(subject));
-  return [usage(quota.used_bytes, quota.limit_bytes, (value) => bytes(Number(value))), usage(quota.used_inodes, quota.limit_inodes, exact), actions(
+  return [usage(quota.used_bytes, quota.limit_bytes, (value) => bytes(Number(value))), usage(quota.used_inodes, quota.limit_inodes, exact), !visitor.isSuperuser ? null : actions(
     action('Change', subject, () => ({
       title: 'Change a quota', text: ['Set new limits for ', strong(), '. A limit below the usage deletes nothing, but prevents growth.'],
       fields: limitFields(quota), confirm: 'Set quota',
@@ -92,7 +92,8 @@ export async function quotas(page, query, signal) {
   const [directories, owners] = await read(mount, signal, `SELECT scope, PATH_OF(mount, scope) AS path, ${amounts} FROM quotas ORDER BY 2`,
     `SELECT owner, id, ${amounts} FROM owner_quotas ORDER BY owner DESC, id`);
   const columns = (first) => [[first, 'long'], ['Size', 'usage'], ['Files and directories', 'usage'], ['Actions', 'number usage']];
-  page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Quotas'), mountChoice('quotas', mounts), addForDirectory(mount), addForOwner(mount)),
+  page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Quotas'), mountChoice('quotas', mounts),
+    ...(visitor.isSuperuser ? [addForDirectory(mount), addForOwner(mount)] : [])),
     listCard('Directories', 'No directory has a quota.', columns('Directory'), directories.map((quota) => [
       quota.path === null ? `inode ${quota.scope}` : el('a', { href: to('files', { mount, path: quota.path }) }, name(quota.path)),
       ...cells(mount, quota, quota.path ?? `inode ${quota.scope}`, 'quotas', `scope = ${integer(quota.scope)}`)]), incomplete(directories)),

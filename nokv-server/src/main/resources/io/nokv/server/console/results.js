@@ -45,6 +45,32 @@ function rowsOf(result) {
   return region;
 }
 
+/** Returns a line that says how many columns of `region` are out of view, with buttons that scroll to them. It is hidden while all fit. */
+function hiddenColumns(region) {
+  const text = el('span', { class: 'grow', role: 'status' });
+  const button = (label, direction) => el('button', {
+    type: 'button', class: 'plain small', 'aria-label': `Scroll ${direction < 0 ? 'left' : 'right'}`, onclick: () => region.scrollBy(direction * region.clientWidth * 0.8, 0),
+  }, label);
+  const [left, right] = [button('←', -1), button('→', 1)];
+  const line = el('p', { class: 'more-columns', hidden: true }, text, left, right);
+  const update = () => {
+    const box = region.getBoundingClientRect();
+    const headings = [...region.querySelectorAll('th')].map((heading) => heading.getBoundingClientRect());
+    const before = headings.filter((heading) => heading.left < box.left - 1).length;
+    const after = headings.filter((heading) => heading.right > box.left + region.clientWidth + 1).length;
+    line.hidden = before + after === 0;
+    text.textContent = `${count(headings.length, 'column', 'columns')}: ${[before > 0 ? `${before} more to the left` : null, after > 0 ? `${after} more to the right` : null]
+      .filter((part) => part).join(', ')}`;
+    left.setAttribute('aria-disabled', String(before === 0));
+    right.setAttribute('aria-disabled', String(after === 0));
+  };
+  region.addEventListener('scroll', update, { passive: true });
+  const resized = new ResizeObserver(() => requestAnimationFrame(update));
+  resized.observe(region);
+  resized.observe(region.firstChild);
+  return line;
+}
+
 /** Returns the element for the result of one statement. */
 export function result(one) {
   const took = el('span', { class: 'quiet' }, time(one.seconds));
@@ -56,11 +82,12 @@ export function result(one) {
     return el('section', { class: 'card result' }, el('div', { class: 'summary' }, el('h2', {}, 'Plan'), took),
       el('pre', { class: 'scroll plan', tabindex: 0 }, shownLines(one.rows.map((row) => row.join(' ')).join('\n'))));
   }
+  const region = rowsOf(one);
   return el('section', { class: 'card result' },
     el('div', { class: 'summary' }, el('h2', {}, `${one.truncated ? 'First ' : ''}${count(one.rows.length, 'row', 'rows')}`), took,
       el('button', { type: 'button', class: 'plain', onclick: () => download(one) }, one.truncated ? 'Download these rows as CSV' : 'Download CSV')),
     one.truncated ? notice('warning', 'The result exceeds the limit of the console and is incomplete. Narrow the query, or use a SQL client.') : null,
-    rowsOf(one));
+    hiddenColumns(region), region);
 }
 
 /** Returns the elements that show the word at `offset` in its line. */

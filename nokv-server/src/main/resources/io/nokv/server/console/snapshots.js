@@ -3,10 +3,11 @@
 import { name } from './controls.js';
 import { action, choice, field } from './dialog.js';
 import { el } from './page.js';
-import { integer, literal, write } from './query.js';
-import { count, date } from './text.js';
+import { integer, literal, pathOf, write } from './query.js';
+import { count, date, shown } from './text.js';
 
-const LIFETIMES = [['', 'Until it is retired'], ['86400', '1 day'], ['604800', '7 days'], ['2592000', '30 days'], ['31536000', '365 days']];
+const FIXED = 'fixed';
+const LIFETIMES = [['', 'Until it is retired'], [FIXED, 'As a fixed snapshot, whose label never moves'], ['86400', '1 day'], ['604800', '7 days'], ['2592000', '30 days'], ['31536000', '365 days']];
 const MISSING_FILES = [['', 'Fail without changing anything'], ['SKIP', 'Skip it'], ['RECREATE', 'Recreate it without its content']];
 
 function place({ mount, path }) {
@@ -18,17 +19,34 @@ export function describeSnapshot({ label, created_millis: created }) {
   return `${label === '' ? 'the snapshot' : `the snapshot “${label}”`} of ${date(Number(created))}`;
 }
 
+/** Returns the snapshots as options, and `current` too if it is the version of none. */
+export function versionOptions(snapshots, current) {
+  const options = snapshots.map((one) => [one.version, `${shown(one.label) || 'Unlabeled'} (${date(Number(one.created_millis))})`]);
+  return current === null || options.some(([version]) => version === current) ? options : [[current, `Version ${current}`], ...options];
+}
+
+/** Only a fixed snapshot has a message, and it needs a label. */
+function snapshotFields() {
+  const [label, lifetime, message] = [field('label', 'Label'), choice('ttl', 'Keep it', LIFETIMES), field('message', 'Message (optional)')];
+  message.hidden = true;
+  lifetime.querySelector('select').addEventListener('change', ({ target }) => {
+    message.hidden = target.value !== FIXED;
+    label.querySelector('input').required = target.value === FIXED;
+  });
+  return [label, lifetime, message];
+}
+
 /** Returns the button that takes a snapshot. `directory` has a mount, a path and an inode. */
 export function takeSnapshot(directory) {
   const { mount, inode } = directory;
   return action('Take snapshot', null, () => ({
     title: 'Take a snapshot',
     text: ['The snapshot keeps the current version of ', place(directory), ' readable.'],
-    fields: [field('label', 'Label (optional)'), choice('ttl', 'Keep it', LIFETIMES)],
+    fields: snapshotFields(),
     confirm: 'Take snapshot',
-    act: async ({ label, ttl }) => {
+    act: async ({ label, ttl, message }) => {
       await write(mount, `SELECT read_version FROM SNAPSHOT_SUBTREE(${literal(mount)}, ${integer(inode)}, label => ${literal(label)}`
-        + `${ttl === '' ? '' : `, ttl => ${integer(ttl)}`})`);
+        + `${ttl === FIXED ? `, fixed => TRUE, message => ${literal(message)}` : ttl === '' ? '' : `, ttl => ${integer(ttl)}`})`);
       return `Took a snapshot of ${directory.path}.`;
     },
   }));
@@ -36,7 +54,7 @@ export function takeSnapshot(directory) {
 
 /** Returns the button that reverts a directory to `version`, which `source` describes. */
 export function restoreVersion(label, subject, directory, version, source) {
-  const { mount, inode } = directory;
+  const { mount } = directory;
   return action(label, subject, () => ({
     title: 'Restore a directory',
     text: ['Revert ', place(directory), ' and everything below it to ', name(source),
@@ -45,7 +63,7 @@ export function restoreVersion(label, subject, directory, version, source) {
     confirm: 'Restore',
     isDestructive: true,
     act: async ({ missing }) => {
-      const [row] = await write(mount, `SELECT * FROM RESTORE_SUBTREE(PATH_OF(${literal(mount)}, ${integer(inode)}), ${integer(version)}`
+      const [row] = await write(mount, `SELECT * FROM RESTORE_SUBTREE(${pathOf(directory)}, ${integer(version)}`
         + `${missing === '' ? '' : `, missing_files => ${literal(missing)}`})`);
       return `Restored ${directory.path} with ${count(Number(row.changes), 'change', 'changes')}.`
         + (row.missing === '0' ? '' : ` ${count(Number(row.missing), 'file', 'files')} could not be recovered.`);
@@ -57,11 +75,13 @@ export function retireSnapshot(snapshot) {
   const { mount } = snapshot;
   return action('Retire', describeSnapshot(snapshot), () => ({
     title: 'Retire a snapshot',
-    text: ['Retire ', name(describeSnapshot(snapshot)), ' on ', place(snapshot), '? Data that only this snapshot keeps will be deleted. This cannot be undone.'],
+    text: ['Retire ', name(describeSnapshot(snapshot)), ' on ', place(snapshot), '? Data that only this snapshot keeps will be deleted. This cannot be undone.',
+      snapshot.fixed ? ' The snapshot is fixed, so others may rely on its label.' : ''],
+    fields: snapshot.fixed ? [el('label', { class: 'field' }, el('input', { type: 'checkbox', name: 'force', required: true }), 'Retire it although it is fixed')] : [],
     confirm: 'Retire',
     isDestructive: true,
-    act: async () => {
-      await write(mount, `SELECT * FROM RETIRE_SNAPSHOT(${literal(mount)}, ${integer(snapshot.root)}, ${integer(snapshot.at)})`);
+    act: async ({ force }) => {
+      await write(mount, `SELECT * FROM RETIRE_SNAPSHOT(${literal(mount)}, ${integer(snapshot.root)}, ${integer(snapshot.at)}${force ? ', force => TRUE' : ''})`);
       return `Retired ${describeSnapshot(snapshot)}.`;
     },
   }));

@@ -1,14 +1,17 @@
-// Who fills the space: directories with everything below, as areas and as a table.
+// The Space page, and its view of directories as a treemap and a table.
 
-import { crumbs, mountChoice } from './controls.js';
-import { ask, el, to } from './page.js';
+import { breakdown, unknownAllocation } from './breakdown.js';
+import { crumbs, dropDown, mountChoice, offeredSql, relatedPages, segments } from './controls.js';
+import { growth } from './growth.js';
+import { ask, el, to, visitor } from './page.js';
+import { versionOptions } from './snapshots.js';
 import { bytes, count, percent, shown } from './text.js';
 import { squarify } from './treemap.js';
+import { GROUPINGS, MEASURES, viewQuery } from './usage.js';
 
 const MOST_TILES = 80;
 const MOST_ROWS = 200;
 const MOST_FILES = 50;
-const MEASURES = { size: ['Size', 'bytes', bytes], files: ['Files', 'files', (value) => count(value, 'file', 'files')] };
 
 /** Adds the pages of an answer up. */
 class Sum {
@@ -36,21 +39,27 @@ class Sum {
   }
 
   /** What there is to show, the largest first. */
-  items(key) {
-    const { mount, path } = this.page;
+  items(key, address) {
+    const { path } = this.page;
     const items = this.parts.map((part) => ({
       ...part, kind: 'directory',
-      href: to('space', { mount, path: path === null ? part.name : `${path === '/' ? '' : path}/${part.name}` }),
+      href: to('space', { ...address, path: path === null ? part.name : `${path === '/' ? '' : path}/${part.name}` }),
     }));
-    if (this.own && this.own.files > 0) {
-      const size = this.own.bytes >= 0 ? this.own.bytes : Math.max(0, this.own.total - this.total('bytes'));
+    if (this.own) {
+      // The total of the root does not include the trash.
+      const trash = path === '/' ? this.parts.find((part) => part.name === '.trash')?.bytes ?? 0 : 0;
+      // Until all subdirectories are summed, the remainder of the total is unknown.
+      const size = this.own.bytes >= 0 ? this.own.bytes : this.page.next !== null ? 0 : Math.max(0, this.own.total - this.total('bytes') + trash);
       const named = key === 'bytes' ? this.files.slice(0, this.own.files) : [];
+      const others = Math.max(0, size - named.reduce((all, file) => all + file.bytes, 0));
       items.push(...named.map((file) => ({ ...file, kind: 'file', files: 1, directories: 0 })));
       if (this.own.files > named.length) {
         items.push({
           kind: 'own', name: named.length > 0 ? 'Other files in this directory' : 'Files in this directory', files: this.own.files - named.length,
-          directories: 0, bytes: Math.max(0, size - named.reduce((all, file) => all + file.bytes, 0)),
+          directories: 0, bytes: others,
         });
+      } else if (others > 0) {
+        items.push({ kind: 'own', name: 'The directory itself', files: 0, directories: 0, bytes: others });
       }
     }
     if (this.rest.parts > 0) {
@@ -111,36 +120,25 @@ function rows(items, key, total) {
   });
 }
 
-function choice(measure, change) {
-  return el('fieldset', { class: 'choice' }, el('legend', { class: 'unseen' }, 'Size the areas by'),
-    ...Object.entries(MEASURES).map(([value, [name]]) => el('label', {},
-      el('input', { type: 'radio', name: 'measure', value, checked: value === measure, onchange: () => change(value) }), el('span', {}, name))));
-}
-
-let measure = 'size';
-
-export async function space(page, query, signal) {
-  const sum = new Sum();
-  const where = { mount: query.get('mount'), path: query.get('path') };
-  sum.add(await ask('space', where, { signal }));
-  if (sum.page.mount === null) {
-    page.append(el('h1', {}, 'Space'), el('p', {}, 'You have no access to any mount.'));
-    return;
-  }
+/** Fills `area` with the treemap and its table. `sum` has the first page, and `where` are the parameters of further requests. */
+async function directories(area, view, sum, where, signal) {
+  const { heading, format } = MEASURES[view.measure];
+  const key = view.measure === 'files' ? 'files' : 'bytes';
   const map = el('div', { class: 'treemap' });
   const body = el('tbody', {});
   const amount = el('p', { class: 'big', role: 'status' });
   const more = el('p', { class: 'quiet' });
   const draw = () => {
-    const [, key, show] = MEASURES[measure];
-    const items = sum.items(key);
+    const items = sum.items(key, view.address);
     const chosen = tiles(items, key);
     const box = { width: map.clientWidth || 1, height: map.clientHeight || 1 };
     const places = squarify(chosen.shown.map((item) => item[key]), box.width, box.height);
     const focused = map.contains(document.activeElement) ? document.activeElement.getAttribute('href') : null;
-    map.replaceChildren(...chosen.shown.map((item, i) => tile(item, places[i], box, item[key] / chosen.total, show(item[key]))));
+    map.replaceChildren(...chosen.shown.map((item, i) => tile(item, places[i], box, item[key] / chosen.total, format(item[key]))));
+    map.classList.toggle('empty', chosen.shown.length === 0);
     if (chosen.shown.length === 0) {
-      map.append(el('p', { class: 'quiet' }, items.length === 0 ? 'This directory is empty.' : 'All files in this directory are empty.'));
+      map.append(items.length > 0 && view.measure === 'allocated' ? unknownAllocation()
+        : el('p', { class: 'quiet' }, items.length === 0 ? 'This directory is empty.' : 'All files in this directory are empty.'));
     }
     [...map.querySelectorAll('a')].find((a) => focused !== null && a.getAttribute('href') === focused)?.focus();
     if (!body.contains(document.activeElement)) {
@@ -151,14 +149,11 @@ export async function space(page, query, signal) {
     amount.replaceChildren(bytes(items.reduce((all, item) => all + Math.max(0, item.bytes), 0)),
       el('small', {}, ` in ${count(files, 'file', 'files')}${sum.page.next === null ? '' : ' so far'}`));
   };
-  page.append(el('h1', { class: 'unseen' }, 'Space'),
-    el('div', { class: 'tools' }, crumbs(sum.page, (path) => to('space', { mount: sum.page.mount, path })),
-      el('a', { href: to('files', { mount: sum.page.mount, path: sum.page.path }) }, 'Open in Files'), mountChoice('space', sum.page),
-      choice(measure, (value) => { measure = value; draw(); })),
-    amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
-      el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, 'Size'), el('td', { class: 'share' }),
-        el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), more));
-  const resized = new ResizeObserver(draw);
+  const query = view.path !== null ? viewQuery(view) : sum.parts.map((part) => viewQuery({ ...view, path: part.name })).join(';\n');
+  area.append(amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
+    el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, key === 'files' ? MEASURES.apparent.heading : heading), el('td', { class: 'share' }),
+      el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), more), offeredSql(view.mount, query));
+  const resized = new ResizeObserver(() => requestAnimationFrame(draw));
   resized.observe(map);
   signal.addEventListener('abort', () => resized.disconnect());
   while (sum.page.next !== null) {
@@ -168,9 +163,49 @@ export async function space(page, query, signal) {
   let next = sum.own?.files > 0 ? '' : null;
   while (next !== null) {
     const { mount, path } = sum.page;
-    const part = await ask('files', { mount, path, next: next === '' ? null : next }, { signal });
+    const part = await ask('files', { ...where, mount, path, next: next === '' ? null : next }, { signal });
     sum.addFiles(part.files);
     next = part.next;
     draw();
   }
+}
+
+function controls(view, snapshots, hasQueries) {
+  const go = (change) => { location.hash = to('space', { ...view.address, ...change }); };
+  return el('div', { class: 'tools' },
+    hasQueries ? segments('by', 'By', Object.entries(GROUPINGS), view.by, (by) => go({ by: by === 'directory' ? null : by })) : null,
+    view.by === 'age' ? dropDown('time', 'Since', [['mtime', 'last modified'], ['atime', 'last accessed']], view.time, (time) => go({ time })) : null,
+    segments('measure', 'Size', Object.entries(MEASURES).map(([value, { title }]) => [value, title]), view.measure, (measure) => go({ measure })),
+    snapshots.length === 0 && view.since === null ? null
+      : dropDown('since', 'Compare with', [['', 'No comparison'], ...versionOptions(snapshots, view.since)], view.since ?? '', (since) => go({ since: since || null })));
+}
+
+export async function space(page, query, signal) {
+  const known = (name, values) => (Object.hasOwn(values, query.get(name)) ? query.get(name) : null);
+  const measure = known('measure', MEASURES);
+  const where = { mount: query.get('mount'), path: query.get('path'), bytes: measure === 'allocated' ? 'allocated' : null };
+  const sum = new Sum();
+  sum.add(await ask('space', where, { signal }));
+  const { mount, path } = sum.page;
+  if (mount === null) {
+    page.append(el('h1', {}, 'Space'), el('p', {}, 'You have no access to any mount.'));
+    return;
+  }
+  // The other views are queries of the table files, which omits the trash.
+  const hasQueries = visitor.mayAct && !`${path}/`.startsWith('/.trash/');
+  const covering = hasQueries && path !== null ? await ask('snapshots', { mount, path }, { signal }) : null;
+  const address = {
+    mount, path, measure, by: hasQueries ? known('by', GROUPINGS) : null, time: query.get('time') === 'atime' ? 'atime' : null,
+    since: covering === null ? null : query.get('since'),
+  };
+  const view = {
+    address, mount, path: covering?.path ?? path, measure: measure ?? 'apparent', by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
+  };
+  const area = el('div', { class: 'page usage' });
+  const chart = covering === null ? null : el('section', { class: 'stack growth', 'aria-label': 'Growth' });
+  page.append(el('h1', { class: 'unseen' }, 'Space'),
+    el('div', { class: 'tools' }, crumbs(sum.page, (other) => to('space', { ...address, path: other })), relatedPages('space', mount, path), mountChoice('space', sum.page)),
+    controls(view, covering?.snapshots ?? [], hasQueries), area, chart ?? '');
+  await Promise.all([view.by === 'directory' && view.since === null ? directories(area, view, sum, where, signal) : breakdown(area, view, signal),
+    covering === null ? null : growth(chart, view, covering.snapshots, signal)]);
 }

@@ -80,7 +80,7 @@ export async function sql(page, query, signal) {
       show(outcome, text, start, mode);
       record(text.slice(start, end), outcome);
       loadHistory();
-      if (outcome.results.some(({ command }) => command === 'CREATE' || command === 'DROP')) {
+      if (outcome.results.some(({ command }) => ['CREATE', 'ALTER', 'DROP'].includes(command))) {
         loadCatalog();
       }
     } catch (error) {

@@ -23,12 +23,12 @@ export async function trash(page, query, signal) {
     el('a', { href: to('files', { mount, path: item.path }) }, icon(item.type), name(item.origin ?? item.path)),
     item.usage === null ? 'not summed' : exact(item.usage.files),
     item.usage === null ? '' : el('span', { title: `${exact(item.usage.bytes)} bytes` }, bytes(Number(item.usage.bytes))),
-    date(Number(BigInt(item.removed_ns) / 1000000n)), el('code', { class: 'copy' }, name(item.name)), actions(restore(mount, item))]);
+    date(Number(BigInt(item.removed_ns) / 1000000n)), el('code', { class: 'copy' }, name(item.name)), actions(item.may_restore ? restore(mount, item) : null)]);
   const kept = Number(answer.kept_millis);
   page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Trash'), mountChoice('trash', answer)),
     kept === 0 ? el('p', {}, 'The trash is disabled, because trashMillis is 0. Removed trees cannot be restored.')
       : el('p', {}, `A removed tree stays in the trash for ${time(kept / 1000)}.`),
     el('section', { class: 'card trash', 'aria-label': 'Removed trees' }, rows.length === 0 ? el('p', { class: 'quiet' }, 'The trash is empty.')
-      : grid('Removed trees, oldest first', [['Original path', 'long'], ['Files', 'number'], ['Size', 'number'], ['Removed'], ['Name in the trash'], ['Actions', 'number']], rows),
+      : grid('Removed trees, oldest first', [['Original path', 'long'], ['Files', 'number'], ['Size', 'number'], ['Removed'], ['Name in the trash'], ['Actions', 'number']], rows, true),
     pager(query.has('after') ? to('trash', { mount }) : null, answer.next === null ? null : to('trash', { mount, after: answer.next }))));
 }

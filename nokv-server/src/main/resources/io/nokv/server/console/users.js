@@ -2,7 +2,7 @@
 
 import { incomplete, name } from './controls.js';
 import { action, actions, choice, field } from './dialog.js';
-import { ask, el } from './page.js';
+import { ask, el, visitor } from './page.js';
 import { identifier, literal, read, write } from './query.js';
 import { shown } from './text.js';
 
@@ -65,7 +65,20 @@ function grant(user, mounts) {
   }));
 }
 
+function setPassword(mount, user) {
+  return action('Set password', user, () => ({
+    title: 'Set a password', confirm: 'Set password',
+    text: ['Replace the password of ', strong(user), '.', user === visitor.user ? ' You then have to sign in again.' : ''],
+    // The hidden field tells a password manager whose password this is.
+    fields: [el('input', { type: 'text', autocomplete: 'username', value: user, hidden: true }), ...passwordFields(true)],
+    act: running(mount, (values) => `ALTER USER ${identifier(user)}${passwordClause(values)}`, `Set the password of ${user}.`),
+  }));
+}
+
 function userActions({ mount, mounts }, user, kind, roles) {
+  if (!visitor.isSuperuser) {
+    return user === visitor.user && visitor.maySetPassword ? actions(setPassword(mount, user)) : null;
+  }
   const id = identifier(user);
   return actions(mounts.length === 0 ? null : grant(user, mounts),
     roles.length === 0 ? null : action('Add to role', user, () => ({
@@ -73,12 +86,7 @@ function userActions({ mount, mounts }, user, kind, roles) {
       fields: [choice('granted', 'Role', roles.map((role) => [role, shown(role)]))],
       act: running(mount, ({ granted }) => `GRANT ${identifier(granted)} TO ${id}`, `Added ${user} to the role.`),
     })),
-    action('Set password', user, () => ({
-      title: 'Set a password', text: ['Replace the password of ', strong(user), '.'], confirm: 'Set password',
-      // The hidden field tells a password manager whose password this is.
-      fields: [el('input', { type: 'text', autocomplete: 'username', value: user, hidden: true }), ...passwordFields(true)],
-      act: running(mount, (values) => `ALTER USER ${id}${passwordClause(values)}`, `Set the password of ${user}.`),
-    })),
+    setPassword(mount, user),
     action('Change kind', user, () => ({
       title: 'Change the kind', text: ['Choose whether ', strong(user), ' can log in, and is a superuser with all privileges.'], confirm: 'Change',
       fields: [choice('kind', 'Kind', KINDS, kind)],
@@ -97,7 +105,7 @@ function grantItem(user, row) {
   const target = () => (isMount ? `MOUNT ${identifier(row.mount)}` : `DIRECTORY ${literal(row.path)}`);
   return el('li', {}, el('span', { class: row.privilege === 'ALL' ? 'badge write' : 'badge' }, row.privilege === 'ALL' ? 'read and write' : 'read'),
     el('span', { class: 'grow' }, isMount ? 'Mount ' : '', name(place), row.role === null ? null : el('span', { class: 'quiet' }, ' through ', name(row.role))),
-    row.role !== null || (!isMount && row.path === null) ? null : action('Revoke', `${place} from ${user}`, () => ({
+    !visitor.isSuperuser || row.role !== null || (!isMount && row.path === null) ? null : action('Revoke', `${place} from ${user}`, () => ({
       title: 'Revoke access', confirm: 'Revoke', isDestructive: true,
       text: ['Revoke the access of ', strong(user), ' to ', strong(place), '?', isMount ? ' This also revokes the grants on directories of this mount.' : ''],
       act: running(row.mount, () => `REVOKE ALL ON ${target()} FROM ${identifier(user)}`, `Revoked the access of ${user} to ${place}.`),
@@ -106,7 +114,7 @@ function grantItem(user, row) {
 
 function roleItem(mount, user, role) {
   return el('li', {}, el('span', { class: 'badge created' }, 'member'), el('span', { class: 'grow' }, 'Role ', name(role)),
-    action('Remove', `${user} from ${role}`, () => ({
+    !visitor.isSuperuser ? null : action('Remove', `${user} from ${role}`, () => ({
       title: 'Remove from a role', text: ['Remove ', strong(user), ' from the role ', strong(role), '?'], confirm: 'Remove', isDestructive: true,
       act: running(mount, () => `REVOKE ${identifier(role)} FROM ${identifier(user)}`, `Removed ${user} from ${role}.`),
     })));
@@ -141,7 +149,7 @@ export async function users(page, _, signal) {
   const all = [...groupBy(rows, 'user_name')];
   const memberships = groupBy(members, 'user_name');
   const roles = all.filter(([, [row]]) => row.login !== 'YES').map(([role]) => role);
-  page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Users'), create(mount, all.length === 0)),
+  page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Users'), visitor.isSuperuser ? create(mount, all.length === 0) : null),
     el('p', {}, all.length === 0 ? 'The database has no users, so every client has full access.' : 'Superusers manage users and grants. Other users see themselves and their roles, and can set their own password.'),
     el('div', { class: 'stack' }, incomplete(rows), el('ul', { class: 'stack' }, ...all.map(([user, own]) =>
       card({ mount, mounts: mounts.map((row) => row.mount) }, user, own, (memberships.get(user) ?? []).map((row) => row.role), roles)))));

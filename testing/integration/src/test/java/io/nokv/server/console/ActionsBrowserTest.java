@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console's actions in Chromium. The user eve, who may only read, attempts each one before a superuser performs it. */
+/** The console's actions in Chromium. The user eve, who may only read, is offered none, and the server rejects her attempt with a superuser's dialog. */
 @Tag(Tier.SYSTEM)
 class ActionsBrowserTest {
     /** A text with markup, both kinds of quotes, and the end of a SQL statement. */
@@ -77,11 +77,9 @@ class ActionsBrowserTest {
         }
     }
 
-    /** The browser logs each rejected request, and must have no other complaint. */
     @AfterEach
     void noScriptFailed() {
-        assertEquals(List.of(), browser.complaints().stream()
-                .filter(complaint -> !complaint.contains("the server responded with a status of 4")).toList());
+        assertEquals(List.of(), browser.scriptFailures());
     }
 
     static String literal(String text) {
@@ -118,17 +116,23 @@ class ActionsBrowserTest {
 
     private static void nothing() {}
 
-    /** Checks that eve's attempt fails and leaves the result of {@code query} as it is, and that root's attempt changes it to {@code expected}. */
+    /** Checks that eve has no button, that her attempt fails and leaves the result of {@code query} as it is, and that root's attempt changes it to {@code expected}. */
     private static void perform(String page, String selector, String button, Input input, String query,
             String expected) throws Exception {
         String before = rows(query);
         assertNotEquals(expected, before);
         open("eve", page);
-        submit(selector, button, input);
+        browser.await("main .card", "");
+        assertEquals(List.of(), browser.texts(selector + " button").stream().filter(text -> text.contains(button)).toList());
+        open("root", page);
+        submit(selector, button, () -> {
+            input.enter();
+            browser.logIn("eve:p");
+        });
         browser.await("dialog .problem", page.startsWith("trash") ? "eve" : "42501");
         assertEquals(before, rows(query));
-        open("root", page);
-        submit(selector, button, input);
+        browser.logIn("root:p");
+        browser.click("dialog [type=submit]", "");
         browser.await("#done", ".");
         assertEquals(expected, rows(query));
     }
@@ -255,8 +259,10 @@ class ActionsBrowserTest {
         perform("users", team, "Change kind", () -> choose("kind", "User"), login, "[[\"YES\"]]");
 
         ConsoleRequests member = new ConsoleRequests(server.httpAddress(), "team:" + password);
-        open("eve", "users");
-        submit(team, "Set password", passwords);
+        submit(team, "Set password", () -> {
+            passwords.enter();
+            browser.logIn("eve:p");
+        });
         browser.await("dialog .problem", "42501");
         assertEquals(401, member.get("past").status());
         open("root", "users");
@@ -345,8 +351,13 @@ class ActionsBrowserTest {
             browser.load("http://" + off.httpAddress() + "/console/#history");
             browser.await("td", "kept");
             assertTrue(browser.value("document.querySelector('main button') === null").asBoolean());
-            browser.click("nav a", "Users");
+            assertEquals(List.of("Space", "Overview", "History", "Statements", "Hot directories", "Nodes"),
+                    browser.texts("#pages li:not([hidden])"));
+            browser.click("#pages a", "Why are pages missing?");
             browser.await(".problem", "http.dataPages");
+            browser.click("#pages a", "Space");
+            browser.await(".choice", "Allocated");
+            assertEquals(List.of(), browser.texts("#by-owner, .growth, .offer a"));
         }
     }
 }

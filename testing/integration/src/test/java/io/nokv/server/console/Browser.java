@@ -168,6 +168,18 @@ final class Browser implements AutoCloseable {
         return List.copyOf(complaints);
     }
 
+    /** Returns the complaints other than the browser's log entries for rejected requests. */
+    List<String> scriptFailures() {
+        return complaints.stream().filter(complaint -> !complaint.contains("the server responded with a status of 4"))
+                .toList();
+    }
+
+    /** Returns the text of each element that a selector finds now. */
+    List<String> texts(String selector) throws Exception {
+        return value("[...document.querySelectorAll(" + JSON.writeValueAsString(selector)
+                + ")].map((e) => e.textContent)").valueStream().map(JsonNode::asText).toList();
+    }
+
     void open(String address) throws Exception {
         call("Page.navigate", Map.of("url", address));
     }
@@ -296,6 +308,8 @@ final class Browser implements AutoCloseable {
 
     /** Writes the whole page as PNG. */
     void shoot(Path file) throws Exception {
+        // A treemap is redrawn in the frame after a resize.
+        value("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => requestAnimationFrame(done))))");
         int height = value("document.documentElement.scrollHeight").asInt();
         int width = value("innerWidth").asInt();
         byte[] png = Base64.getDecoder()

@@ -109,6 +109,9 @@ class ConsoleBrowserTest {
         makeDirectory("/", "only", 1 << 20);
         browser.open("http://" + server.httpAddress() + "/console/#space");
         browser.await(".tile", "only");
+        browser.value("document.querySelector('.skip').focus()");
+        browser.press("Enter");
+        browser.await("main:focus", "");
         for (int i = 0; !browser.value("document.activeElement.matches('a.tile')").asBoolean(); i++) {
             assertTrue(i < 20, "no key leads to the treemap");
             browser.press("Tab");

@@ -11,21 +11,29 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Await;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes screenshots of the console with example data, into {@code target/screenshots}. With {@code -Dnokv.rewrite=true}, as in
- * {@code ./nokv docs-images}, it also replaces those of the manual.
+ * Takes screenshots of every page with example data, at the widths of a laptop and a phone, into {@code target/screenshots}. With
+ * {@code -Dnokv.rewrite=true}, as in {@code ./nokv docs-images}, it also replaces those of the manual. {@code -Dnokv.tree=DIR} adds screenshots of an
+ * imported directory.
  */
 @Tag(Tier.SLOW)
 class ConsoleScreenshotsTest {
@@ -33,12 +41,15 @@ class ConsoleScreenshotsTest {
     private static final Path MANUAL = SourceTree.resolve("docs/images");
     private static final long MAX_BYTES = 300_000;
     private static final String RUN = "/checkpoints/llm-7b";
+    private static final String EVALS = "/datasets/evals";
+    private static final Set<String> IN_MANUAL = Set.of("files", "space", "space-comparison", "versions", "review", "pipelines", "sql", "users");
 
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();
 
     @TempDir
     private Path directory;
+    private String console;
 
     /** Returns a statement that creates {@code count} files, whose sizes vary around {@code megabytes}. A # in the path is their number. */
     private static String files(String path, int count, int megabytes) {
@@ -68,7 +79,7 @@ class ConsoleScreenshotsTest {
         requests.write("""
                 INSERT INTO journals (retention_ms) VALUES (604800000);
                 INSERT INTO consumers (name, directory) VALUES ('evaluate', INODE_OF('@'));
-                INSERT INTO quotas (scope, limit_bytes, limit_inodes) VALUES (INODE_OF('/datasets'), 1099511627776, 0),
+                INSERT INTO quotas (scope, limit_bytes, limit_inodes) VALUES (INODE_OF('/datasets'), 2199023255552, 0),
                     (INODE_OF('/scratch'), 53687091200, 1000);
                 INSERT INTO owner_quotas (owner, id, limit_inodes) VALUES ('USER', 1000, 100000);
                 INSERT INTO files (path, size, uid, gid) VALUES ('@/config.json', 1204, 1000, 100),
@@ -90,12 +101,60 @@ class ConsoleScreenshotsTest {
                 new ContentChange.Replace(Content.ofLocation(model.size(), "s3://ml-artifacts/llm-7b/48000/00002")
                         .withChecksum("crc32c:8a9136aa")),
                 model.mtimeNs()), null);
-        namespace.sources().change("default", inode(namespace, "/datasets/web-text"),
-                new SourceChange.Claim("s3://crawl/web-text", "sqs", "ingest-2:4711", 600_000));
         long session = namespace.createSession("default", "trainer on gpu-17", 600_000).id();
         long log = inode(namespace, RUN + "/logs/train-1.log");
         namespace.apply(new Mutation.Open("default", log, session), null);
         namespace.setLock("default", FileLock.flock(log, session, 4711, FileLock.Type.WRITE), 0);
+    }
+
+    /** Gives the files owners and allocated bytes, as an import does, and lets the datasets grow over two weeks of scheduled snapshots. */
+    private static void addFactsAndGrowth(ConsoleRequests requests, LocalNamespace namespace) {
+        for (int day = 1; day <= 14; day++) {
+            requests.write(files("/datasets/speech/day-" + day + "-#.flac", 4 + day * 7 % 11, day < 9 ? 900 : 2900)
+                    + "SELECT * FROM SNAPSHOT_SUBTREE('/datasets', label => 'auto-2026-06-%02d-0000')".formatted(day));
+        }
+        List<String> owners = List.of("ada", "grace", "linus", "barbara");
+        requests.write("SELECT inode, size, stable_hash(split_part(path, '/', 3)) % 4 FROM files WHERE type = 'FILE'")
+                .at("/results/0/rows").valueStream().gather(Gatherers.windowFixed(500))
+                .forEach(rows -> namespace.transact(rows.stream()
+                        .<Operation>map(row -> Mutation.SetAttr.refresh("default", row.get(0).asLong(), null,
+                                new SourceFacts(row.get(1).asLong() / 5120 * 4096, owners.get(row.get(2).asInt()), "",
+                                        0, 0)))
+                        .toList(), null));
+    }
+
+    private static void addVersionsAndFailures(ConsoleRequests admin, ConsoleRequests ada, LocalNamespace namespace) {
+        admin.write("""
+                SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'v1', fixed => TRUE, message => 'The first 90 suites');
+                INSERT INTO files (path, size) VALUES ('@/suite-00091.jsonl', 118000000);
+                SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'v2', fixed => TRUE,
+                    message => 'Adds the multilingual suite, as used for the June report');
+                SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'before-cleanup', ttl => INTERVAL '7' DAY);
+                SELECT * FROM SCHEDULE_SNAPSHOTS('@', 0, 7, 4);
+                INSERT INTO consumers (name, directory, max_attempts) VALUES ('thumbnails', INODE_OF('/datasets/video'), 1);
+                INSERT INTO files (path) VALUES ('/datasets/video/scene-00301.mp4'), ('/datasets/video/scene-00302.mp4');
+                CREATE VIEW shards AS SELECT path, size FROM files WHERE extension = 'tar'
+                """.replace("@", EVALS));
+        ada.write("""
+                SELECT * FROM CREATE_DRAFT('/datasets/evals', '@');
+                UPDATE files SET size = 99000000 WHERE path IN ('@/suite-00007.jsonl', '@/suite-00012.jsonl');
+                DELETE FROM files WHERE path = '@/suite-00033.jsonl';
+                INSERT INTO files (path, size) VALUES ('@/safety/refusals.jsonl', 41000000)
+                """.replace("@", "/checkpoints/evals-dedup"));
+        admin.write("UPDATE files SET size = 121000000 WHERE path = '" + EVALS + "/suite-00012.jsonl'");
+        Await.until("two changes that are set aside", () -> {
+            admin.post("sql?mode=write", "SELECT 100 / size FROM CLAIM_CHANGES('thumbnails')");
+            return admin.write("SELECT 1 FROM set_aside_changes").at("/results/0/rows").size() == 2;
+        });
+        long followed = inode(namespace, "/datasets/web-text");
+        long token = namespace.sources().change("default", followed,
+                new SourceChange.Claim("s3://crawl/web-text", "sqs", "ingest-2:4711", 600_000)).lease().token();
+        long now = System.currentTimeMillis();
+        namespace.sources().change("default", followed, new SourceChange.Report(token, 800, 60_000, 0, "", "", false,
+                new SourceHealth(now, 0, 3, SourceHealth.AccessTimes.UNKNOWN,
+                        List.of(new SourceHealth.Problem("part-00901.parquet",
+                                "the bucket denies the tags of the object", now - 3_600_000, true)),
+                        SourceHealth.Answers.NONE)));
     }
 
     @Test
@@ -103,70 +162,102 @@ class ConsoleScreenshotsTest {
         Browser browser = BROWSER.get();
         Files.createDirectories(ALL);
         try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
-            createExampleData(new ConsoleRequests(server.httpAddress(), null), server.database().namespace());
-            String console = "http://" + server.httpAddress() + "/console/#";
-            browser.look(1200, 790, "light");
-            browser.open(console + "files?path=" + RUN + "&select=model-00002.safetensors");
-            browser.await(".xattrs", "user.step");
-            shoot("files", true);
-            browser.choose("#since", "step-40000");
-            browser.await(".differences h2", "differences");
-            shoot("differences", false);
-            browser.open(console + "files?path=" + RUN + "&search=train&sort=size&order=desc&select=logs/train-1.log");
-            browser.await(".details h2", "train-1.log");
-            browser.click(".changes summary", "History");
-            browser.await(".changes li", "Created");
-            shoot("search", false);
-            browser.look(1200, 700, "light");
-            browser.open(console + "space?path=/datasets");
-            browser.await(".tile", "imagenet");
-            shoot("space", true);
-            browser.open(console + "sql");
-            browser.await("#run", "Run");
-            browser.fill("#editor", """
-                    -- Which datasets take the most space?
-                    SELECT split_part(path, '/', 3) AS dataset, extension, count(*) AS files,
-                           round(sum(size) / 1e9, 1) AS gigabytes, max(mtime) AS last_modified
-                    FROM files
-                    WHERE path LIKE '/datasets/%' AND type = 'FILE'
-                    GROUP BY 1, 2
-                    ORDER BY gigabytes DESC""");
-            // The time of the first run includes loading the planner.
-            for (int run = 0; run < 3; run++) {
-                browser.press("Control+Enter");
-                browser.await(".result", "web-text");
+            LocalNamespace namespace = server.database().namespace();
+            ConsoleRequests anonymous = new ConsoleRequests(server.httpAddress(), null);
+            createExampleData(anonymous, namespace);
+            addFactsAndGrowth(anonymous, namespace);
+            String tree = System.getProperty("nokv.tree");
+            if (tree != null) {
+                CapturedRun.of("import", tree, "--addr", server.grpcAddress(), "--mount", "archive").expect(0);
             }
-            shoot("sql", true);
-            browser.type(", ex");
-            shoot("completion", false);
-            browser.look(1200, 700, "dark");
-            for (String page : List.of("Trash", "Sessions", "History", "Pipelines", "Backups", "Quotas")) {
-                browser.click("nav a", page);
-                browser.await("h1", page);
-                shoot(page, false);
-            }
-            browser.look(1200, 560, "light");
-            browser.click("td button", "Change");
-            shoot("dialog", false);
-            new ConsoleRequests(server.httpAddress(), null).write("CREATE USER admin SUPERUSER PASSWORD 'p'");
-            new ConsoleRequests(server.httpAddress(), "admin:p").write("""
+            anonymous.write("CREATE USER admin SUPERUSER PASSWORD 'p'");
+            ConsoleRequests admin = new ConsoleRequests(server.httpAddress(), "admin:p");
+            admin.write("""
                     CREATE ROLE researchers; GRANT SELECT ON DIRECTORY '/datasets' TO researchers;
                     CREATE USER ada PASSWORD 'p'; GRANT researchers TO ada;
                     GRANT ALL ON DIRECTORY '/checkpoints' TO ada; GRANT SELECT ON MOUNT archive TO ada""");
-            browser.logIn("admin:p");
-            browser.load(console + "users");
-            browser.await(".user", "researchers");
-            shoot("users", true);
-            assertEquals(List.of(), browser.complaints());
+            addVersionsAndFailures(admin, new ConsoleRequests(server.httpAddress(), "ada:p"), namespace);
+            console = "http://" + server.httpAddress() + "/console/";
+            browser.load(console + "#overview");
+            shoot("sign-in", ".sign-in");
+            browser.fill("[name=user]", "admin");
+            browser.fill("[name=password]", "p");
+            browser.press("Enter");
+            shoot("overview", ".health");
+            shootDataPages(browser);
+            for (String page : List.of("trash", "quotas", "users", "backups", "history", "sessions", "statements",
+                    "hot", "nodes")) {
+                show(page, page, "main h1");
+            }
+            if (tree != null) {
+                show("real-files", "files?mount=archive", ".listing");
+                for (String by : List.of("directory", "owner", "extension", "age")) {
+                    show("real-" + by, "space?mount=archive&measure=allocated&by=" + by, ".parts tbody tr");
+                }
+            }
+            assertEquals(List.of(), browser.scriptFailures());
         }
     }
 
-    private static void shoot(String page, boolean isInManual) throws Exception {
-        Path file = ALL.resolve("console-" + page + ".png");
-        BROWSER.get().shoot(file);
-        assertTrue(Files.size(file) < MAX_BYTES, file + " is too large for the repository");
-        if (isInManual && Boolean.getBoolean("nokv.rewrite")) {
-            Files.write(MANUAL.resolve(file.getFileName()), Files.readAllBytes(file));
+    private void shootDataPages(Browser browser) throws Exception {
+        show("files", "files?path=" + RUN + "&select=model-00002.safetensors", ".xattrs");
+        browser.choose("#since", "step-40000");
+        shoot("differences", ".differences h2");
+        show("space", "space?path=/datasets", "main:has(.tile) .growth .plot");
+        browser.choose("#since", "auto-2026-06-07");
+        shoot("space-comparison", "main:has(.change) .growth .plot");
+        browser.show(console, "space?path=/datasets&by=owner&measure=allocated");
+        browser.click(".usage .offer summary", "SQL");
+        shoot("space-owners", ".growth .offer");
+        show("versions-top", "versions", "main td");
+        show("versions", "versions?path=" + EVALS, "main td");
+        browser.click("main button", "Take snapshot");
+        browser.choose("dialog [name=ttl]", "fixed");
+        shoot("dialog", "dialog[open]");
+        browser.press("Escape");
+        browser.click("main a", "Review");
+        shoot("review", ".review-summary");
+        show("pipelines", "pipelines", "main td");
+        browser.show(console, "sql");
+        browser.fill("#editor", "SELECT * FROM files LIMIT 5");
+        browser.press("Control+Enter");
+        shoot("sql-wide", ".more-columns:not([hidden])");
+        browser.fill("#editor", """
+                -- Which datasets take the most space?
+                SELECT split_part(path, '/', 3) AS dataset, extension, count(*) AS files,
+                       round(sum(size) / 1e9, 1) AS gigabytes, max(mtime) AS last_modified
+                FROM files
+                WHERE path LIKE '/datasets/%' AND type = 'FILE'
+                GROUP BY 1, 2
+                ORDER BY gigabytes DESC""");
+        // The time of the first run includes loading the planner.
+        for (int run = 0; run < 3; run++) {
+            browser.press("Control+Enter");
+            browser.await(".result", "web-text");
+        }
+        shoot("sql", ".tables summary");
+    }
+
+    private void show(String name, String page, String selector) throws Exception {
+        BROWSER.get().show(console, page);
+        shoot(name, selector);
+    }
+
+    /** Waits for an element, and takes one picture as on a phone and one as on a laptop. */
+    private static void shoot(String name, String selector) throws Exception {
+        Browser browser = BROWSER.get();
+        browser.await(selector, "");
+        browser.look(360, 740, "dark");
+        browser.shoot(ALL.resolve("phone-" + name + ".png"));
+        assertEquals(360, browser.value("document.documentElement.scrollWidth").asInt(), name);
+        browser.look(1280, 620, "light");
+        Path file = ALL.resolve("console-" + name + ".png");
+        browser.shoot(file);
+        if (IN_MANUAL.contains(name)) {
+            assertTrue(Files.size(file) < MAX_BYTES, file + " is too large for the repository");
+            if (Boolean.getBoolean("nokv.rewrite")) {
+                Files.write(MANUAL.resolve(file.getFileName()), Files.readAllBytes(file));
+            }
         }
     }
 }

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -62,11 +61,6 @@ class FindingBrowserTest {
         browser.show("http://" + server.httpAddress() + "/console/", page);
     }
 
-    private static List<String> texts(String selector) throws Exception {
-        return browser.value("[...document.querySelectorAll('" + selector + "')].map((e) => e.textContent)")
-                .valueStream().map(JsonNode::asText).toList();
-    }
-
     /** Follows the links to the next page, and compares the names on each page. */
     private static void assertPages(List<String> expected) throws Exception {
         for (int from = 0; from < expected.size(); from += 100) {
@@ -74,9 +68,9 @@ class FindingBrowserTest {
                 browser.click("#next", "");
             }
             browser.await("main:not([aria-busy]) .listing tbody tr:first-child", expected.get(from));
-            assertEquals(expected.subList(from, Math.min(from + 100, expected.size())), texts(".listing a"));
+            assertEquals(expected.subList(from, Math.min(from + 100, expected.size())), browser.texts(".listing a"));
         }
-        assertEquals(List.of(), texts("#next"));
+        assertEquals(List.of(), browser.texts("#next"));
     }
 
     @Test
@@ -137,7 +131,7 @@ class FindingBrowserTest {
         browser.click(".changes summary", "History");
         browser.click(".changes button", "older");
         browser.await(".changes li", "Created");
-        List<String> changes = texts(".changes li p:first-child");
+        List<String> changes = browser.texts(".changes li p:first-child");
         String shown = "/h" + NAME.replace("\n", "\\u000a");
         assertEquals(List.of("Changed: size 2,048 → 2,049 bytes",
                 "Its directory was moved from " + shown + " to /other", "Its directory was moved from /h to " + shown,
@@ -175,7 +169,7 @@ class FindingBrowserTest {
         browser.await("#completions:not([hidden])", "owner_quotas");
         browser.press("Tab");
         browser.type(" WHERE used");
-        assertEquals(List.of("used_bytes", "used_inodes"), texts("#completions .name"));
+        assertEquals(List.of("used_bytes", "used_inodes"), browser.texts("#completions .name"));
         browser.press("ArrowUp");
         browser.press("Tab");
         assertEquals("SELECT * FROM owner_quotas WHERE used_inodes", editor());
@@ -205,7 +199,7 @@ class FindingBrowserTest {
         browser.await(".tables summary", "files");
         browser.click(".recent button.word", literal(TEXT));
         assertEquals(kept, editor());
-        assertEquals(1, texts(".recent li").size());
+        assertEquals(1, browser.texts(".recent li").size());
         assertFalse(browser.value("JSON.stringify([sessionStorage, localStorage])").asText().contains("hunter2"));
         browser.click(".recent button", "Clear");
         assertFalse(browser.value("JSON.stringify(sessionStorage)").asText().contains("SELECT"));

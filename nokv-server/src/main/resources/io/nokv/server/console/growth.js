@@ -1,0 +1,42 @@
+// The growth of a directory over the snapshots of a schedule.
+
+import { Chart } from './chart.js';
+import { grid, name, offeredSql } from './controls.js';
+import { el, notice, to } from './page.js';
+import { read } from './query.js';
+import { date } from './text.js';
+import { growthQuery, MEASURES, signed } from './usage.js';
+
+/** Returns the time in the label of a scheduled snapshot, or NaN for another label. */
+function scheduledAt(label) {
+  const [, day, hour, minute] = /^auto-(\d{4}-\d\d-\d\d)-(\d\d)(\d\d)$/.exec(label) ?? [];
+  return day === undefined ? NaN : Date.parse(`${day}T${hour}:${minute}Z`);
+}
+
+/** Fills `area` with the chart. `snapshots` are those that contain the directory. */
+export async function growth(area, view, snapshots, signal) {
+  const scheduled = snapshots.filter((one) => !Number.isNaN(scheduledAt(one.label)));
+  const title = el('h2', {}, 'Growth');
+  if (scheduled.length === 0) {
+    area.replaceChildren(title, el('p', { class: 'quiet' }, 'The growth is drawn over scheduled snapshots, and none contains this directory. The ',
+      el('a', { href: to('versions', { mount: view.mount, path: view.path }) }, 'Versions page'), ' shows its schedule.'));
+    return;
+  }
+  const { column, heading, format } = MEASURES[view.measure];
+  const query = growthQuery(view, scheduled);
+  let parts;
+  try {
+    const [rows] = await read(view.mount, signal, query);
+    const points = rows.map((row) => ({ at: scheduledAt(row.label), label: row.label, version: row.read_version, value: row[column] === null ? null : Number(row[column]) }))
+      .filter((point) => !Number.isNaN(point.at)).sort((a, b) => a.at - b.at);
+    const chart = new Chart(`${heading} in the scheduled snapshots`, format, [{ name: heading, of: 'value' }], view.measure === 'files' ? 10 : 2);
+    chart.updateRange({ at: points.map((point) => point.at), series: { value: points.map((point) => point.value) } });
+    const change = (point, i) => (i === 0 || point.value === null || points[i - 1].value === null ? '' : signed(point.value - points[i - 1].value, format));
+    parts = [chart.element, el('details', {}, el('summary', {}, 'Values'), grid('Scheduled snapshots', [['Snapshot'], ['Taken'], [heading, 'number'], ['Change', 'number']],
+      points.map((point, i) => [el('a', { href: to('space', { ...view.address, since: point.version }), title: 'Compare with this snapshot' }, name(point.label)),
+        date(point.at), point.value === null ? 'unknown' : format(point.value), change(point, i)]).reverse()))];
+  } catch (error) {
+    parts = [notice('problem', name(error.message))];
+  }
+  area.replaceChildren(title, ...parts, offeredSql(view.mount, query));
+}

@@ -1,0 +1,64 @@
+// The measures and groupings of the Space page, and the SQL that computes them.
+
+import { integer, visibleLiteral } from './query.js';
+import { bytes, count } from './text.js';
+
+/** `column` is the measure in a result, and `ofFile` its column in the table files. */
+export const MEASURES = {
+  apparent: { title: 'Apparent', heading: 'Apparent size', column: 'bytes', ofFile: 'size', format: bytes },
+  allocated: { title: 'Allocated', heading: 'Allocated', column: 'allocated_bytes', ofFile: 'allocated_bytes', format: bytes },
+  files: { title: 'Files', heading: 'Files', column: 'files', ofFile: null, format: (value) => count(value, 'file', 'files') },
+};
+
+/** The upper limits of the age groups in days, with their names. */
+const AGES = [[7, 'Under 7 days'], [30, '7 to 30 days'], [90, '30 to 90 days'], [365, '90 days to 1 year'], [1095, '1 to 3 years']];
+export const AGE_NAMES = [...AGES.map(([, name]) => name), 'Over 3 years'];
+
+export const GROUPINGS = { directory: 'Directory', owner: 'Owner', extension: 'Extension', age: 'Age' };
+
+function key({ by, time }) {
+  return {
+    owner: "coalesce(owner_name, 'uid ' || CAST(uid AS VARCHAR))",
+    extension: "coalesce(extension, '')",
+    age: `CASE\n${AGES.map(([days, name]) => `    WHEN ${time} > now() - INTERVAL '${days} days' THEN '${name}'\n`).join('')}    ELSE '${AGE_NAMES.at(-1)}' END`,
+  }[by];
+}
+
+/** Returns the query for the groups of a view at a version, or at the latest one for null. Its columns are the grouping, `files` and the measure. */
+function groups(view, version) {
+  const { column, ofFile } = MEASURES[view.measure];
+  if (view.by === 'directory') {
+    return `SELECT path AS directory, files${ofFile === null ? '' : `, ${column}`}\n`
+      + `FROM DU(${visibleLiteral(view.path)}, 1${version === null ? '' : `, snapshot => ${integer(version)}`})`;
+  }
+  // WITHIN DISTINCT counts a hard-linked file once.
+  return `SELECT ${key(view)} AS ${view.by},\n  count(*) WITHIN DISTINCT (inode) AS files`
+    + `${ofFile === null ? '' : `,\n  sum(${ofFile}) WITHIN DISTINCT (inode) AS ${column}`}\n`
+    + `FROM files${version === null ? '' : ` FOR VERSION AS OF ${integer(version)}`}\n`
+    + `WHERE type <> 'DIRECTORY'${view.path === null || view.path === '/' ? '' : ` AND starts_with(path, ${visibleLiteral(`${view.path}/`)})`}\nGROUP BY 1`;
+}
+
+/** Returns the query of a view. A comparison has the columns `latest`, `earlier` and `growth` after the grouping. */
+export function viewQuery(view) {
+  const { column } = MEASURES[view.measure];
+  if (view.since === null) {
+    return `${groups(view, null)}\nORDER BY ${column} DESC NULLS LAST, 1`;
+  }
+  const nested = (version) => `(\n${groups(view, version).replace(/^/gm, '  ')}\n)`;
+  return `WITH n AS ${nested(null)}, s AS ${nested(view.since)}\n`
+    + `SELECT coalesce(n.${view.by}, s.${view.by}) AS ${view.by}, n.${column} AS latest, s.${column} AS earlier,\n`
+    + `  coalesce(n.${column}, 0) - coalesce(s.${column}, 0) AS growth\n`
+    + `FROM n FULL JOIN s ON n.${view.by} = s.${view.by}\nORDER BY greatest(n.${column}, s.${column}) DESC NULLS LAST, 1`;
+}
+
+/** Returns the query for the size of a directory in each of some snapshots. */
+export function growthQuery({ path, measure }, snapshots) {
+  return `SELECT s.label, s.read_version, d.${MEASURES[measure].column}\n`
+    + `FROM snapshots s, LATERAL DU(${visibleLiteral(path)}, snapshot => s.read_version) d\n`
+    + `WHERE s.read_version IN (${snapshots.map((one) => integer(one.version)).join(', ')})\nORDER BY s.read_version`;
+}
+
+/** Returns a difference with its sign. */
+export function signed(value, format) {
+  return value === 0 ? 'no change' : `${value > 0 ? '+' : '−'}${format(Math.abs(value))}`;
+}
