@@ -65,7 +65,8 @@ public final class Console implements Pages, AutoCloseable {
             "statements.js", "hot.js", "past.js", "nodes.js", "controls.js", "files.js", "details.js", "diff.js",
             "sql.js", "results.js", "csv.js", "trash.js", "sessions.js", "query.js", "dialog.js", "snapshots.js",
             "search.js", "changes.js", "quotas.js", "users.js", "backups.js", "pipelines.js", "catalog.js",
-            "completion.js", "recent.js", "signin.js", "versions.js", "review.js", "usage.js", "breakdown.js", "growth.js");
+            "completion.js", "recent.js", "signin.js", "versions.js", "review.js", "usage.js", "breakdown.js",
+            "growth.js");
 
     /** Sums of large trees at a time: people who look must not slow clients down. */
     private static final int SUMS = 2;
@@ -284,7 +285,8 @@ public final class Console implements Pages, AutoCloseable {
                     Principals.name(visitor.user), visitor.administrates()));
             case "hot" -> json(HotPage.of(visitor.namespace(), visitor.known().hot().get()));
             case "past" ->
-                json(PastPage.of(visitor.namespace(), visitor.permitted(), host.config().retentionMillis(), visitor.administrates(),
+                json(PastPage.of(visitor.namespace(), visitor.permitted(), host.config().retentionMillis(),
+                        visitor.administrates(),
                         visitor.known().holds().get(), host.store()));
             case "acls" -> json(acls(request, visitor));
             case "unconfirmed" -> json(unconfirmed(visitor));
@@ -397,7 +399,8 @@ public final class Console implements Pages, AutoCloseable {
     }
 
     private Space.Page space(Map<String, String> query, Visitor visitor) {
-        return new Space(visitor.namespace(), Principals.name(visitor.user), isAllocated(query)).page(query.get("mount"),
+        return new Space(visitor.namespace(), Principals.name(visitor.user), isAllocated(query)).page(
+                query.get("mount"),
                 host.config().mount(),
                 query.get("path"), query.get("next"));
     }

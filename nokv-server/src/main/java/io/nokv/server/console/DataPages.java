@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class DataPages {
-    static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions", "backups", "versions", "snapshots", "consumers");
+    static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions", "backups",
+            "versions", "snapshots", "consumers");
     static final Set<String> POSTS = Set.of("sql", "interrupt", "restore");
 
     private static final int MAX_SQL_BYTES = 1 << 20;
@@ -60,7 +61,8 @@ final class DataPages {
             });
         }
         return readSlots.run(principal, () -> onLongThread(data.scheduler(),
-                () -> call(name, query, host, clients.access().as(principal), clients.access().permitted(principal), data.scheduler())));
+                () -> call(name, query, host, clients.access().as(principal), clients.access().permitted(principal),
+                        data.scheduler())));
     }
 
     /** Returns whether the sender of a request may use the data pages. */
@@ -105,8 +107,9 @@ final class DataPages {
         long version = number(query, "at");
         return switch (name) {
             case "mounts" -> choice;
-            case "browse" -> new FileBrowser(namespace, may, choice, version).list(query.containsKey("path") ? path : null,
-                    number(query, "inode"), fileName(query, "from"));
+            case "browse" ->
+                new FileBrowser(namespace, may, choice, version).list(query.containsKey("path") ? path : null,
+                        number(query, "inode"), fileName(query, "from"));
             case "entry" -> new FileBrowser(namespace, may, choice, version).details(path);
             case "diff" -> DiffPage.of(namespace, choice.mount(), path, number(query, "since"), version,
                     number(query, "skip"), scheduler::makeWay);

@@ -87,8 +87,10 @@ final class FileBrowser {
             return new Listing(mount, choice.mounts(), Space.way(view, mount, found),
                     EntryDetails.of(view, mount, found, entry.attributes()), items,
                     entries.size() > PAGE_SIZE ? entries.get(PAGE_SIZE).name().escaped() : null,
-                    snapshots(namespace, view, mount, entry.attributes().isDirectory() ? entry.inode() : entry.parent()),
- new Permitted(may.write(mount, entry.inode()), may.replaceTree(mount, entry.inode()), may.compareTrees()));
+                    snapshots(namespace, view, mount,
+                            entry.attributes().isDirectory() ? entry.inode() : entry.parent()),
+                    new Permitted(may.write(mount, entry.inode()), may.replaceTree(mount, entry.inode()),
+                            may.compareTrees()));
         }
     }
 
@@ -138,7 +140,8 @@ final class FileBrowser {
         if (all.isEmpty()) {
             return List.of();
         }
-        Set<Long> ancestors = LongStream.of(Ancestors.of(mount, directory -> parentOf(view, mount, directory)).path(inode)).boxed()
+        Set<Long> ancestors = LongStream
+                .of(Ancestors.of(mount, directory -> parentOf(view, mount, directory)).path(inode)).boxed()
                 .collect(Collectors.toSet());
         return all.stream().filter(snapshot -> ancestors.contains(snapshot.rootInode()))
                 .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_SNAPSHOTS)

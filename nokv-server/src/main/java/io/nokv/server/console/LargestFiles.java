@@ -31,7 +31,9 @@ final class LargestFiles {
 
     /** @param next of the page before; null for the first one */
     static Page of(LocalNamespace namespace, String mount, String path, String next, boolean isAllocated) {
-        ToLongFunction<Entry> bytes = entry -> isAllocated ? entry.attributes().facts().countedBytes() : entry.attributes().size();
+        ToLongFunction<Entry> bytes = entry -> isAllocated
+                ? entry.attributes().facts().countedBytes()
+                : entry.attributes().size();
         long began = System.nanoTime();
         PriorityQueue<Entry> largest = new PriorityQueue<>(
                 Comparator.comparingLong(bytes));

@@ -61,7 +61,8 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
                 for (SnapshotInfo info : view.snapshots(mount.name())) {
                     snapshots.add(new Snapshot(mount.name(), path(view, info), info.label(), info.readVersion(),
                             Long.toString(info.readVersion()), Long.toString(info.rootInode()),
-                            info.createdAtMillis(), info.isFixed(), may.replaceTree(mount.name(), info.rootInode()), may.retire(info)));
+                            info.createdAtMillis(), info.isFixed(), may.replaceTree(mount.name(), info.rootInode()),
+                            may.retire(info)));
                 }
             }
         }
@@ -75,7 +76,8 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
                 !administrator
                         ? null
                         : store.log().kept().holds().stream().filter(hold -> hold.bytes() > 0)
-                                .map(hold -> new Log(hold.name(), hold.bytes())).toList(), drafts);
+                                .map(hold -> new Log(hold.name(), hold.bytes())).toList(),
+                drafts);
     }
 
     private static String path(NamespaceView view, SnapshotInfo info) {

@@ -182,7 +182,8 @@ final class Space {
                     throw new TooLong();
                 }
             });
-            return new Part(name, usage.files(), usage.directories(), isAllocated ? usage.allocatedBytes() : usage.bytes());
+            return new Part(name, usage.files(), usage.directories(),
+                    isAllocated ? usage.allocatedBytes() : usage.bytes());
         } catch (TooLong e) {
             return new Part(name, 0, 0, -1);
         }

@@ -37,7 +37,8 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
     record Removed(String name, String path, @Nullable String origin, FileType type, long removedNs,
             @Nullable DiskUsage usage, boolean mayRestore) {}
 
-    static TrashPage of(LocalNamespace namespace, PermittedActions may, MountChoice choice, long keptMillis, @Nullable FileName after) {
+    static TrashPage of(LocalNamespace namespace, PermittedActions may, MountChoice choice, long keptMillis,
+            @Nullable FileName after) {
         String mount = choice.mount();
         long start = System.nanoTime();
         try (NamespaceView view = namespace.view(0)) {

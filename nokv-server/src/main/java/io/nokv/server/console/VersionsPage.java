@@ -122,7 +122,8 @@ final class VersionsPage {
         boolean isLive = isLive(path);
         return new Page(mount, choice.mounts(), view.version(), Space.way(view, mount, path),
                 new Directory(path, inode, isLive && may.write(mount, inode), isLive && may.replaceTree(mount, inode),
-                        may.schedule(mount, inode), isLive && inode != Namespace.ROOT_INODE && may.createDraft(mount), may.compareTrees()),
+                        may.schedule(mount, inode), isLive && inode != Namespace.ROOT_INODE && may.createDraft(mount),
+                        may.compareTrees()),
                 own.stream().limit(PAGE_SIZE).map(one -> snapshot(one, names)).toList(),
                 own.size() > PAGE_SIZE ? own.get(PAGE_SIZE - 1).readVersion() : null,
                 schedules.stream().filter(one -> one.rootInode() == inode).map(one -> new Schedule(one.hourly(),

@@ -123,7 +123,8 @@ class ActionsBrowserTest {
         assertNotEquals(expected, before);
         open("eve", page);
         browser.await("main .card", "");
-        assertEquals(List.of(), browser.texts(selector + " button").stream().filter(text -> text.contains(button)).toList());
+        assertEquals(List.of(),
+                browser.texts(selector + " button").stream().filter(text -> text.contains(button)).toList());
         open("root", page);
         submit(selector, button, () -> {
             input.enter();

@@ -42,7 +42,8 @@ class ConsoleScreenshotsTest {
     private static final long MAX_BYTES = 300_000;
     private static final String RUN = "/checkpoints/llm-7b";
     private static final String EVALS = "/datasets/evals";
-    private static final Set<String> IN_MANUAL = Set.of("files", "space", "space-comparison", "versions", "review", "pipelines", "sql", "users");
+    private static final Set<String> IN_MANUAL = Set.of("files", "space", "space-comparison", "versions", "review",
+            "pipelines", "sql", "users");
 
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();
@@ -124,17 +125,19 @@ class ConsoleScreenshotsTest {
     }
 
     private static void addVersionsAndFailures(ConsoleRequests admin, ConsoleRequests ada, LocalNamespace namespace) {
-        admin.write("""
-                SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'v1', fixed => TRUE, message => 'The first 90 suites');
-                INSERT INTO files (path, size) VALUES ('@/suite-00091.jsonl', 118000000);
-                SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'v2', fixed => TRUE,
-                    message => 'Adds the multilingual suite, as used for the June report');
-                SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'before-cleanup', ttl => INTERVAL '7' DAY);
-                SELECT * FROM SCHEDULE_SNAPSHOTS('@', 0, 7, 4);
-                INSERT INTO consumers (name, directory, max_attempts) VALUES ('thumbnails', INODE_OF('/datasets/video'), 1);
-                INSERT INTO files (path) VALUES ('/datasets/video/scene-00301.mp4'), ('/datasets/video/scene-00302.mp4');
-                CREATE VIEW shards AS SELECT path, size FROM files WHERE extension = 'tar'
-                """.replace("@", EVALS));
+        admin.write(
+                """
+                        SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'v1', fixed => TRUE, message => 'The first 90 suites');
+                        INSERT INTO files (path, size) VALUES ('@/suite-00091.jsonl', 118000000);
+                        SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'v2', fixed => TRUE,
+                            message => 'Adds the multilingual suite, as used for the June report');
+                        SELECT * FROM SNAPSHOT_SUBTREE('@', label => 'before-cleanup', ttl => INTERVAL '7' DAY);
+                        SELECT * FROM SCHEDULE_SNAPSHOTS('@', 0, 7, 4);
+                        INSERT INTO consumers (name, directory, max_attempts) VALUES ('thumbnails', INODE_OF('/datasets/video'), 1);
+                        INSERT INTO files (path) VALUES ('/datasets/video/scene-00301.mp4'), ('/datasets/video/scene-00302.mp4');
+                        CREATE VIEW shards AS SELECT path, size FROM files WHERE extension = 'tar'
+                        """
+                        .replace("@", EVALS));
         ada.write("""
                 SELECT * FROM CREATE_DRAFT('/datasets/evals', '@');
                 UPDATE files SET size = 99000000 WHERE path IN ('@/suite-00007.jsonl', '@/suite-00012.jsonl');

@@ -108,7 +108,8 @@ class SpaceBrowserTest {
         assertTable("disks|1 MiB|1|1", "logs|100 KiB|1|1", "README|1 KiB|1|0");
         browser.click(".choice label", "Allocated");
         assertTable("logs|104 KiB|1|1", "README|8 KiB|1|0", "disks|4 KiB|1|1");
-        assertEquals("118784", root.write(browser.texts(".usage .offer pre").getFirst()).at("/results/0/rows/0/2").asText());
+        assertEquals("118784",
+                root.write(browser.texts(".usage .offer pre").getFirst()).at("/results/0/rows/0/2").asText());
         browser.await(".growth .legend", "116 KiB");
         assertEquals(List.of("+96\u00a0KiB", ""), browser.texts(".growth td:last-child"));
         browser.click(".choice label", "Owner");
