@@ -1,6 +1,6 @@
 // The views of the Space page that a query computes: the groups of files, and the comparison with a snapshot.
 
-import { incomplete, name, offeredSql } from './controls.js';
+import { incomplete, name, offeredSql, showAll } from './controls.js';
 import { el, notice, to } from './page.js';
 import { read } from './query.js';
 import { count, percent } from './text.js';
@@ -27,7 +27,7 @@ function label(view, item) {
 function bar(value, highest) {
   const element = el('i', { class: value < 0 ? 'less' : null, hidden: value === 0 });
   element.style.width = `${highest > 0 ? Math.abs(value) / highest * 100 : 0}%`;
-  return el('td', { class: 'share', 'aria-hidden': 'true' }, element);
+  return el('td', { class: 'share wide', 'aria-hidden': 'true' }, element);
 }
 
 function sum(items, key) {
@@ -40,7 +40,7 @@ function card(view, items, rank, headings, cells) {
   const first = view.by !== 'age' ? GROUPINGS[view.by] : view.time === 'atime' ? 'Last accessed' : 'Last modified';
   return el('div', { class: 'card' }, items.length === 0 ? el('p', { class: 'quiet' }, 'There are no files.') : el('table', { class: 'parts' },
     el('thead', {}, el('tr', {}, ...[[first], ...headings].map(([title, kind]) => el(title === '' ? 'td' : 'th', { scope: 'col', class: kind }, title)))),
-    el('tbody', {}, ...sorted.slice(0, MAX_ROWS).map((item) => el('tr', {}, el('th', { scope: 'row' }, label(view, item)), ...cells(item))))),
+    el('tbody', {}, ...sorted.slice(0, MAX_ROWS).map((item) => el('tr', {}, el('th', { scope: 'row' }, label(view, item)), ...cells(item))))), showAll(),
   items.length > MAX_ROWS ? el('p', { class: 'quiet' }, `The table shows the largest ${MAX_ROWS} of ${count(items.length)} rows.`) : null);
 }
 
@@ -49,11 +49,12 @@ function groups(view, rows) {
   const items = rows.map((row) => ({ name: row[view.by], value: Number(row[column]), files: Number(row.files), isUnknown: row[column] === null }));
   const total = sum(items, 'value');
   const isCount = view.measure === 'files';
-  return [el('p', { class: 'big', role: 'status' }, format(total), isCount ? null : el('small', {}, ` in ${count(sum(items, 'files'), 'file', 'files')}`)),
+  return [el('p', { class: 'big', role: 'status' }, format(total), isCount ? null
+    : el('small', {}, ` in ${count(sum(items, 'files'), 'file', 'files')}${view.measure === 'allocated' ? ', without the blocks of directories' : ''}`)),
     items.length > 0 && items.every((item) => item.isUnknown) ? unknownAllocation() : null,
-    card(view, items, (item) => item.value, [[heading], ['', 'share'], ['Share'], ...(isCount ? [] : [['Files']])], (item) => [
+    card(view, items, (item) => item.value, [[heading], ['', 'share wide'], ['Share'], ...(isCount ? [] : [['Files']])], (item) => [
       el('td', {}, item.isUnknown ? 'unknown' : isCount ? count(item.value) : format(item.value)), bar(item.value, total),
-      el('td', {}, total === 0 ? '' : percent(item.value / total)), isCount ? null : el('td', {}, count(item.files))])];
+      el('td', {}, total === 0 || item.isUnknown ? '' : percent(item.value / total)), isCount ? null : el('td', {}, count(item.files))])];
 }
 
 function comparison(view, rows) {
@@ -76,7 +77,7 @@ function comparison(view, rows) {
   return [el('p', { class: 'big', role: 'status' }, total.growth === 0 ? 'No change' : signed(total.growth, format),
     el('small', {}, ` since the snapshot, from ${format(total.earlier)} to ${format(total.latest)}`)),
   view.measure === 'allocated' && total.latest === 0 && total.earlier === 0 ? unknownAllocation() : null,
-  card(view, items, (item) => Math.abs(item.growth), [['Snapshot'], ['Now'], ['Change'], ['', 'share']], (item) => [
+  card(view, items, (item) => Math.abs(item.growth), [['Snapshot'], ['Now'], ['Change'], ['', 'share wide']], (item) => [
     el('td', {}, plain(item.earlier)), el('td', {}, plain(item.latest)), el('td', { class: item.growth === 0 ? 'quiet' : 'change' }, signed(item.growth, plain)),
     bar(item.growth, highest)])];
 }

@@ -36,6 +36,7 @@ export class Chart {
     this.axis = el('div', { class: 'axis', 'aria-hidden': 'true' }, el('span', {}, `${MINUTES} min ago`), el('span', {}, 'now'));
     this.spanMillis = MINUTES * 60_000;
     this.formatTime = clock;
+    this.isFitted = false;
     this.plot = el('div', {
       class: 'plot', tabindex: 0, role: 'slider', 'aria-label': title, 'aria-valuemin': 0,
       onkeydown: (event) => this.key(event), onpointermove: (event) => this.point(event),
@@ -49,12 +50,13 @@ export class Chart {
       this.plot, this.axis);
   }
 
-  /** Draws one series from its first time to its last, with a dot for each value. */
+  /** Draws one series from its first time to its last, with a dot for each value. The scale spans only the values, so that a small growth shows. */
   updateRange(history) {
     const [first, last] = [history.at[0], history.at.at(-1)];
     this.spanMillis = Math.max(1, last - first);
     this.formatTime = date;
     this.axis.replaceChildren(el('span', {}, first === last ? '' : date(first)), el('span', {}, date(last)));
+    this.isFitted = true;
     this.update(history, last);
     this.paths[0].after(svg('path', { class: 'line line-1 dots', d: this.paths[0].getAttribute('d').replace(/[ML]([\d.]+ [\d.]+)(h0)?/g, 'M$1h0') }));
   }
@@ -65,15 +67,17 @@ export class Chart {
     this.now = now;
     const all = this.lines.map((line) => history.series[line.of] ?? history.at.map(() => null));
     this.data = all;
-    const highest = ceiling(Math.max(0, ...all.flat().filter((value) => value !== null)), this.base);
-    this.top.textContent = this.format(highest);
+    const known = all.flat().filter((value) => value !== null);
+    const isFitted = this.isFitted && Math.min(...known) < Math.max(...known);
+    const [lowest, highest] = isFitted ? [Math.min(...known), Math.max(...known)] : [0, ceiling(Math.max(0, ...known), this.base)];
+    this.top.textContent = isFitted ? `Scale: ${this.format(lowest)} to ${this.format(highest)}` : this.format(highest);
     all.forEach((values, i) => {
       let path = '';
       let pen = false;
       values.forEach((value, step) => {
         if (value !== null) {
           // A line of no length is a dot, for a step between two without a value.
-          path += `${pen ? 'L' : 'M'}${this.x(step).toFixed(1)} ${(HEIGHT - value / highest * HEIGHT).toFixed(1)}${pen ? '' : 'h0'}`;
+          path += `${pen ? 'L' : 'M'}${this.x(step).toFixed(1)} ${(HEIGHT - (value - lowest) / (highest - lowest) * HEIGHT).toFixed(1)}${pen ? '' : 'h0'}`;
         }
         pen = value !== null;
       });

@@ -45,16 +45,20 @@ menu.append(...Object.entries(GROUPS).map(([group, pages]) => el('div', { class:
   el('ul', { 'aria-labelledby': `group-${group}` }, ...Object.keys(pages).map((name) => el('li', {}, links.get(name)))))), missing);
 
 function showVisitor() {
-  const isFirst = menu.hidden;
   menu.hidden = !visitor.isKnown;
   links.forEach((link, name) => { link.parentElement.hidden = !PAGES[name][2](); });
   missing.hidden = visitor.mayAct;
   document.getElementById('who').textContent = visitor.user;
   signOutButton.hidden = !visitor.isSignedIn;
-  if (isFirst) {
-    menu.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-  }
 }
+
+/** Scrolls a phone's row of links to the current page. */
+function revealCurrent() {
+  const link = menu.querySelector('[aria-current]');
+  const row = link?.closest('ul');
+  row?.scrollBy(link.getBoundingClientRect().left - row.getBoundingClientRect().left - (row.clientWidth - link.offsetWidth) / 2, 0);
+}
+new ResizeObserver(revealCurrent).observe(menu);
 
 let leaving = new AbortController();
 
@@ -69,11 +73,11 @@ async function show(isFirst) {
   links.forEach((link) => {
     if (link.getAttribute('href') === to(known)) {
       link.setAttribute('aria-current', 'page');
-      link.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     } else {
       link.removeAttribute('aria-current');
     }
   });
+  revealCurrent();
   main.setAttribute('aria-busy', 'true');
   // The old page stays until the new one has something to show.
   const page = el('div', { class: 'page' });

@@ -90,6 +90,18 @@ export function listCard(title, none, columns, rows, ...notes) {
     rows.length === 0 ? el('p', { class: 'quiet' }, none) : grid(title, columns, rows, true));
 }
 
+/** Returns a button that reveals the further rows of the table before it. The style sheet hides both as needed. */
+export function showAll() {
+  return el('button', {
+    type: 'button', class: 'plain small show-all', 'aria-expanded': 'false',
+    onclick: ({ target }) => {
+      const isExpanded = target.getAttribute('aria-expanded') !== 'true';
+      target.setAttribute('aria-expanded', String(isExpanded));
+      target.textContent = isExpanded ? 'Show fewer rows' : 'Show more rows';
+    },
+  }, 'Show more rows');
+}
+
 /** Adds a button beside the title of a card, and returns the card. */
 export function withAction(card, button) {
   const title = card.querySelector('h2');

@@ -38,7 +38,7 @@ function jump(where) {
 
 function searchField(where) {
   const input = el('input', {
-    id: 'search', type: 'search', placeholder: 'Search for a name', 'aria-label': 'Search for names in this directory and below it', spellcheck: 'false',
+    id: 'search', type: 'search', placeholder: 'Search', 'aria-label': 'Search for names in this directory and below it', spellcheck: 'false',
     autocomplete: 'off', value: where.search,
   });
   return el('form', {

@@ -4,14 +4,9 @@ import { Chart } from './chart.js';
 import { grid, name, offeredSql } from './controls.js';
 import { el, notice, to } from './page.js';
 import { read } from './query.js';
-import { date } from './text.js';
+import { scheduledAt } from './snapshots.js';
+import { count, date } from './text.js';
 import { growthQuery, MEASURES, signed } from './usage.js';
-
-/** Returns the time in the label of a scheduled snapshot, or NaN for another label. */
-function scheduledAt(label) {
-  const [, day, hour, minute] = /^auto-(\d{4}-\d\d-\d\d)-(\d\d)(\d\d)$/.exec(label) ?? [];
-  return day === undefined ? NaN : Date.parse(`${day}T${hour}:${minute}Z`);
-}
 
 /** Fills `area` with the chart. `snapshots` are those that contain the directory. */
 export async function growth(area, view, snapshots, signal) {
@@ -29,7 +24,13 @@ export async function growth(area, view, snapshots, signal) {
     const [rows] = await read(view.mount, signal, query);
     const points = rows.map((row) => ({ at: scheduledAt(row.label), label: row.label, version: row.read_version, value: row[column] === null ? null : Number(row[column]) }))
       .filter((point) => !Number.isNaN(point.at)).sort((a, b) => a.at - b.at);
-    const chart = new Chart(`${heading} in the scheduled snapshots`, format, [{ name: heading, of: 'value' }], view.measure === 'files' ? 10 : 2);
+    const known = points.filter((point) => point.value !== null);
+    if (known.length === 0) {
+      area.replaceChildren(title, el('p', { class: 'quiet' }, 'The scheduled snapshots have no allocated bytes.'), offeredSql(view.mount, query));
+      return;
+    }
+    const total = known.length < 2 ? '' : `: ${signed(known.at(-1).value - known[0].value, format)} since the first`;
+    const chart = new Chart(`${count(points.length, 'scheduled snapshot', 'scheduled snapshots')}${total}`, format, [{ name: heading, of: 'value' }], view.measure === 'files' ? 10 : 2);
     chart.updateRange({ at: points.map((point) => point.at), series: { value: points.map((point) => point.value) } });
     const change = (point, i) => (i === 0 || point.value === null || points[i - 1].value === null ? '' : signed(point.value - points[i - 1].value, format));
     parts = [chart.element, el('details', {}, el('summary', {}, 'Values'), grid('Scheduled snapshots', [['Snapshot'], ['Taken'], [heading, 'number'], ['Change', 'number']],

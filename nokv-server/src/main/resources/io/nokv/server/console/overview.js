@@ -1,7 +1,7 @@
 // How the server is, now and in the last minutes.
 
 import { Chart } from './chart.js';
-import { el, follow, meter, notice, table, to } from './page.js';
+import { el, follow, meter, notice, table, to, visitor } from './page.js';
 import { bytes, count, percent, rate, shown, time } from './text.js';
 
 const AGAIN_MILLIS = 5000;
@@ -27,7 +27,8 @@ function health(answer) {
 
 function findings(answer) {
   return (answer.findings ?? []).map((f) =>
-    notice(f.severity, shown(f.message), f.advice ? el('p', {}, shown(f.advice)) : null));
+    notice(f.severity, shown(f.message), f.advice ? el('p', {}, shown(f.advice)) : null,
+      visitor.mayAct && ['sources', 'consumers'].includes(f.check) ? el('p', {}, el('a', { href: to('pipelines') }, 'Open Pipelines')) : null));
 }
 
 function disk({ free, size, tables, log, values }) {

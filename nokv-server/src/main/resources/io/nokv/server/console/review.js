@@ -59,7 +59,8 @@ function changesCard(draft, version, rows, total) {
 
 function conflictsCard(conflicts) {
   return listCard('Conflicts', '', [['Path', 'long'], ['In the draft'], ['In the origin']], conflicts.slice(0, MAX_ROWS).map((row) => [
-    el('div', {}, relative(row.relative_path), row.changed_path ? el('p', { class: 'quiet' }, 'The other side changed ', name(row.changed_path)) : null),
+    el('div', {}, relative(row.relative_path),
+      row.changed_path && row.changed_path !== row.relative_path ? el('p', { class: 'quiet' }, 'The other side changed ', name(row.changed_path)) : null),
     badge(row.in_draft), badge(row.in_origin)]),
   el('p', { class: 'quiet' }, 'Both sides changed these paths. Make them equal and review again, or choose one side for all of them when you merge.'),
   conflicts.length > MAX_ROWS ? notice('warning', `Only the first ${MAX_ROWS} conflicts are shown. The SQL below lists all of them.`) : null, incomplete(conflicts));
@@ -86,10 +87,10 @@ export async function review(page, answer, inode, signal) {
   }
   const offered = (call) => `SELECT * FROM ${call}(${visibleLiteral(draft.path)}, ${integer(version)})`;
   page.append(...[el('div', { class: 'tools' }, crumbs(answer, (path) => to('versions', { mount, path }))),
-    el('div', { class: 'tools' }, el('div', { class: 'grow' }, el('h1', {}, 'Review of a draft'),
+    el('div', { class: 'tools' }, el('div', { class: 'review-title' }, el('h1', {}, 'Review of a draft'),
+      draft.origin === null ? null : el('p', { class: 'review-summary' }, 'Merges into ', el('a', { href: to('versions', { mount, path: draft.origin }) }, name(draft.origin))),
       el('p', { class: 'review-summary' }, total === 0 ? 'No changes' : kinds.map((row) => `${count(Number(row.n))} ${row.kind.toLowerCase()}`).join(', '),
-        ...(draft.origin === null ? [] : [' for ', el('a', { href: to('versions', { mount, path: draft.origin }) }, name(draft.origin))]),
-        problem !== null || total === 0 ? '.' : `, with ${conflicts.length === 0 ? 'no conflicts' : count(conflicts.length, 'conflict', 'conflicts')}.`),
+        problem !== null || total === 0 ? '' : `, with ${conflicts.length === 0 ? 'no conflicts' : count(conflicts.length, 'conflict', 'conflicts')}`),
       draft.may_merge || problem !== null ? null : el('p', { class: 'quiet' }, 'A user who may write to the origin can merge this draft.')),
     draft.may_merge && problem === null && total > 0 ? merge(draft, version, total, conflicts) : null),
     problem, conflicts.length === 0 ? null : conflictsCard(conflicts), changesCard(draft, version, rows, total),

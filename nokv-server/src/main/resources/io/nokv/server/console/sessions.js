@@ -27,7 +27,7 @@ function card(mount, session) {
   return el('li', { class: 'card stack session' }, el('h2', {}, session.client ? name(session.client) : 'Unnamed client'),
     el('p', { class: 'facts' }, el('span', {}, `Session ${session.id}`), el('span', {}, `started ${date(Number(session.created_millis))}`),
       el('span', {}, `TTL ${time(Number(session.ttl_millis) / 1000)}`), el('span', {}, count(session.lock_count, 'lock', 'locks'))),
-    locks.length === 0 ? null : grid('Locks', [['Locked file', 'long'], ['Lock'], ['Kind'], ['Bytes'], ['Owner', 'number'], ['Fencing token', 'number']], locks),
+    locks.length === 0 ? null : grid('Locks', [['Locked file', 'long'], ['Lock'], ['Kind'], ['Bytes'], ['Owner', 'number'], ['Fencing token', 'number']], locks, true),
     omitted(locks, session.lock_count, 'locks'),
     open.length === 0 ? null : el('details', {}, el('summary', {}, count(session.open_count, 'open file', 'open files')),
       grid('Open files', [['File', 'long'], ['Size', 'number'], ['Opened']], open), omitted(open, session.open_count, 'open_files')));

@@ -45,7 +45,7 @@ export function signInForm(hasEnded, done) {
       }
     },
   }, el('h1', {}, 'Sign in'), hasEnded ? el('p', {}, 'Your sign-in has ended.') : null,
-  field('user', 'User', { required: true, autocomplete: 'username', autofocus: true, 'data-focus': true }),
+  field('user', 'User', { required: true, autocomplete: 'username', 'data-focus': true }),
   field('password', 'Password', { type: 'password', required: true, autocomplete: 'current-password' }, 'To use a token, enter it as the password of the user “token”.'),
   errors, el('button', { type: 'submit', class: 'primary' }, 'Sign in'));
 }

@@ -7,7 +7,7 @@ import { integer, literal, pathOf, write } from './query.js';
 import { count, date, shown } from './text.js';
 
 const FIXED = 'fixed';
-const LIFETIMES = [['', 'Until it is retired'], [FIXED, 'As a fixed snapshot, whose label never moves'], ['86400', '1 day'], ['604800', '7 days'], ['2592000', '30 days'], ['31536000', '365 days']];
+const LIFETIMES = [['', 'Until it is retired'], [FIXED, 'As a fixed snapshot'], ['86400', '1 day'], ['604800', '7 days'], ['2592000', '30 days'], ['31536000', '365 days']];
 const MISSING_FILES = [['', 'Fail without changing anything'], ['SKIP', 'Skip it'], ['RECREATE', 'Recreate it without its content']];
 
 function place({ mount, path }) {
@@ -19,15 +19,23 @@ export function describeSnapshot({ label, created_millis: created }) {
   return `${label === '' ? 'the snapshot' : `the snapshot “${label}”`} of ${date(Number(created))}`;
 }
 
+/** Returns the time in the label of a scheduled snapshot, or NaN for another label. */
+export function scheduledAt(label) {
+  const [, day, hour, minute] = /^auto-(\d{4}-\d\d-\d\d)-(\d\d)(\d\d)$/.exec(label) ?? [];
+  return day === undefined ? NaN : Date.parse(`${day}T${hour}:${minute}Z`);
+}
+
 /** Returns the snapshots as options, and `current` too if it is the version of none. */
 export function versionOptions(snapshots, current) {
-  const options = snapshots.map((one) => [one.version, `${shown(one.label) || 'Unlabeled'} (${date(Number(one.created_millis))})`]);
+  const options = snapshots.map((one) => [one.version,
+    Number.isNaN(scheduledAt(one.label)) ? `${shown(one.label) || 'Unlabeled'} (${date(Number(one.created_millis))})` : one.label]);
   return current === null || options.some(([version]) => version === current) ? options : [[current, `Version ${current}`], ...options];
 }
 
 /** Only a fixed snapshot has a message, and it needs a label. */
 function snapshotFields() {
-  const [label, lifetime, message] = [field('label', 'Label'), choice('ttl', 'Keep it', LIFETIMES), field('message', 'Message (optional)')];
+  const [label, lifetime, message] = [field('label', 'Label'), choice('ttl', 'Keep it', LIFETIMES),
+    field('message', 'Message (optional)', {}, 'The label of a fixed snapshot never moves to another version.')];
   message.hidden = true;
   lifetime.querySelector('select').addEventListener('change', ({ target }) => {
     message.hidden = target.value !== FIXED;

@@ -1,7 +1,7 @@
 // The Space page, and its view of directories as a treemap and a table.
 
 import { breakdown, unknownAllocation } from './breakdown.js';
-import { crumbs, dropDown, mountChoice, offeredSql, relatedPages, segments } from './controls.js';
+import { crumbs, dropDown, mountChoice, offeredSql, relatedPages, segments, showAll } from './controls.js';
 import { growth } from './growth.js';
 import { ask, el, to, visitor } from './page.js';
 import { versionOptions } from './snapshots.js';
@@ -152,7 +152,7 @@ async function directories(area, view, sum, where, signal) {
   const query = view.path !== null ? viewQuery(view) : sum.parts.map((part) => viewQuery({ ...view, path: part.name })).join(';\n');
   area.append(amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
     el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, key === 'files' ? MEASURES.apparent.heading : heading), el('td', { class: 'share' }),
-      el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), more), offeredSql(view.mount, query));
+      el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), showAll(), more), offeredSql(view.mount, query));
   const resized = new ResizeObserver(() => requestAnimationFrame(draw));
   resized.observe(map);
   signal.addEventListener('abort', () => resized.disconnect());

@@ -26,7 +26,7 @@ export function shownLines(text) {
 }
 
 function digits(value) {
-  return value >= 100 || Number.isInteger(value) ? Math.round(value).toString() : value.toFixed(value < 10 ? 1 : 0);
+  return value >= 100 || Number.isInteger(value) ? Math.round(value).toString() : value.toFixed(value < 9.95 ? 1 : 0);
 }
 
 export function bytes(value) {

@@ -5,7 +5,7 @@ import { action, actions, field } from './dialog.js';
 import { ask, el, notice, to } from './page.js';
 import { integer, literal, pathOf, read, write } from './query.js';
 import { review } from './review.js';
-import { describeSnapshot, restoreVersion, retireSnapshot, takeSnapshot } from './snapshots.js';
+import { describeSnapshot, restoreVersion, retireSnapshot, scheduledAt, takeSnapshot } from './snapshots.js';
 import { bytes, count, date, editable } from './text.js';
 
 const PERIODS = ['hourly', 'daily', 'weekly'];
@@ -24,7 +24,7 @@ function snapshotRow(directory, one, held) {
       isOwn ? null : quiet('Taken of an earlier directory at this path.')),
     el('div', {}, date(Number(one.created_millis)), one.author === '' ? null : quiet('by ', name(one.author))),
     el('div', {}, one.usage === null ? 'not summed' : bytes(Number(one.usage.bytes)), one.usage === null ? null : quiet(count(Number(one.usage.files), 'file', 'files')), held),
-    one.expires_millis !== '0' ? date(Number(one.expires_millis)) : one.label.startsWith('auto-') && directory.isScheduled && !one.fixed ? 'By schedule' : 'Never',
+    one.expires_millis !== '0' ? date(Number(one.expires_millis)) : !Number.isNaN(scheduledAt(one.label)) && directory.isScheduled && !one.fixed ? 'By schedule' : 'Never',
     actions(isOwn && directory.may_compare ? el('a', { href: to('files', { mount, path, since: one.at }) }, 'Changes') : null,
       isOwn && directory.may_restore ? restoreVersion('Restore', describeSnapshot(one), directory, one.at, describeSnapshot(one)) : null,
       one.may_retire ? retireSnapshot({ ...one, mount, path }) : null)];

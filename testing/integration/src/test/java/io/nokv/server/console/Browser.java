@@ -259,7 +259,7 @@ final class Browser implements AutoCloseable {
         await(selector, part);
         JsonNode at = value("(() => { const e = [...document.querySelectorAll(" + JSON.writeValueAsString(selector)
                 + ")].find((e) => e.textContent.replaceAll('\\u00a0', ' ').includes(" + JSON.writeValueAsString(part)
-                + ")); e.scrollIntoView({ block: 'center' }); const b = e.getBoundingClientRect();"
+                + ")); e.scrollIntoView({ block: 'center' }); const b = e.getClientRects()[0];"
                 + " return { x: b.x + b.width / 2, y: b.y + b.height / 2 }; })()");
         for (String type : List.of("mousePressed", "mouseReleased")) {
             call("Input.dispatchMouseEvent", Map.of("type", type, "x", at.get("x").asDouble(), "y",

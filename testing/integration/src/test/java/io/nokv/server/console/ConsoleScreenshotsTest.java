@@ -253,7 +253,8 @@ class ConsoleScreenshotsTest {
         browser.look(360, 740, "dark");
         browser.shoot(ALL.resolve("phone-" + name + ".png"));
         assertEquals(360, browser.value("document.documentElement.scrollWidth").asInt(), name);
-        browser.look(1280, 620, "light");
+        browser.look(1280, name.equals("files") ? 840 : 620, "light");
+        browser.value("scrollTo(0, 0)");
         Path file = ALL.resolve("console-" + name + ".png");
         browser.shoot(file);
         if (IN_MANUAL.contains(name)) {
