@@ -105,7 +105,8 @@ class RolesTest {
         assertEquals("7", console.get("browse").json().at("/items/0/stat/size").asText());
         assertEquals("0", console.get("entry?path=/a&at=" + version).json().at("/stat/size").asText());
         assertEquals("/a", console.get("diff?since=" + version).json().at("/changes/0/after/path").asText());
-        for (String page : List.of("overview", "space", "past", "hot", "statements", "nodes", "trash", "sessions", "versions", "snapshots", "consumers")) {
+        for (String page : List.of("overview", "space", "past", "hot", "statements", "nodes", "trash", "sessions",
+                "versions", "snapshots", "consumers")) {
             assertEquals(200, console.get(page).status(), page);
         }
         assertEquals(403, new ConsoleRequests(store.httpAddress(), null).post("sql", "SELECT 1").status());

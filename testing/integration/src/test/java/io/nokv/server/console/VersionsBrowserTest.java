@@ -244,11 +244,12 @@ class VersionsBrowserTest {
 
     @Test
     void aUserWithAUidIsOfferedNoActionOnWholeTrees() throws Exception {
-        root.write("""
-                INSERT INTO files (path, type, uid) VALUES ('/team/posix', 'DIRECTORY', 1000);
-                SELECT * FROM SNAPSHOT_SUBTREE('/team/posix', label => 'kept');
-                SELECT * FROM CREATE_DRAFT('/team/posix', '/team/posix-draft');
-                CREATE USER uma PASSWORD 'p'; GRANT ALL ON DIRECTORY '/team' TO uma; ALTER USER uma UID 1000 GID 1000""");
+        root.write(
+                """
+                        INSERT INTO files (path, type, uid) VALUES ('/team/posix', 'DIRECTORY', 1000);
+                        SELECT * FROM SNAPSHOT_SUBTREE('/team/posix', label => 'kept');
+                        SELECT * FROM CREATE_DRAFT('/team/posix', '/team/posix-draft');
+                        CREATE USER uma PASSWORD 'p'; GRANT ALL ON DIRECTORY '/team' TO uma; ALTER USER uma UID 1000 GID 1000""");
         assertOffered("uma", versions("/team/posix"), "Take snapshot", "Add schedule");
         assertEquals(List.of("/team/posix-draft", "/team/posix", "kept"), browser.texts("td a"));
         assertOffered("uma", "pipelines");
