@@ -13,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
 public final class TablesBenchmark implements Callable<Integer> {
     private static final int BOXES_PER_FILE = 50;
     private static final int FILES_PER_DIRECTORY = 1_000;
+    private static final int USUAL_ROWS = 1_000_000;
     private static final int LARGE_ROWS = 10_000_000;
     private static final int JOIN_ROUNDS = 5;
     private static final int CHUNK_CHARS = 1 << 16;
@@ -53,8 +55,8 @@ public final class TablesBenchmark implements Callable<Integer> {
     /** One result in rows or requests per second. */
     private record Rate(String work, double perSecond) {}
 
-    @Option(names = "--rows", description = "Rows of the table, 50 for each file (default: ${DEFAULT-VALUE}).")
-    private int rows = 1_000_000;
+    @Option(names = "--rows", description = "Rows of the table, 50 for each file (default: 1000000, or 10000000 with --small-memory).")
+    private int rows;
 
     @Option(names = "--clients", description = "Connections for lookups and single inserts (default: ${DEFAULT-VALUE}).")
     private int clients = 16;
@@ -62,7 +64,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     @Option(names = "--seconds", description = "Duration of the lookups and of the single inserts, after an equal warm-up (default: ${DEFAULT-VALUE}).")
     private int seconds = 10;
 
-    @Option(names = "--small-memory", description = "Instead of comparing, load, index and join ten million rows in a server with --memory 512M.")
+    @Option(names = "--small-memory", description = "Instead of comparing, load, index and join the rows in a server with --memory 512M.")
     private boolean smallMemory;
 
     @Option(names = "--dir", description = "Holds the databases; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
@@ -70,6 +72,7 @@ public final class TablesBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException, ExecutionException {
+        rows = rows > 0 ? rows : smallMemory ? LARGE_ROWS : USUAL_ROWS;
         try (Scratch _ = new Scratch(directory)) {
             if (smallMemory) {
                 runInSmallMemory();
@@ -83,12 +86,12 @@ public final class TablesBenchmark implements Callable<Integer> {
     private void runInSmallMemory() throws IOException, SQLException {
         try (ServerProcess nokv = ServerProcess.start(NokvProgram.launcher(NokvProgram.ownLauncher(), ""),
                 directory.resolve("nokv"), "--memory", "512M"); Connection connection = nokv.connect()) {
-            createFiles(connection, LARGE_ROWS, false);
+            createFiles(connection, rows, false);
             System.out.println("| work | seconds |\n|---|---|");
-            for (Rate rate : load(connection, LARGE_ROWS)) {
-                System.out.printf(Locale.ROOT, "| %s | %.1f |%n", rate.work, LARGE_ROWS / rate.perSecond);
+            for (Rate rate : load(connection, rows)) {
+                System.out.printf(Locale.ROOT, "| %s | %.1f |%n", rate.work, rows / rate.perSecond);
             }
-            System.out.printf(Locale.ROOT, "| join with files | %.1f |%n", join(connection, LARGE_ROWS));
+            System.out.printf(Locale.ROOT, "| join with files | %.1f |%n", join(connection, rows));
         }
     }
 
@@ -124,8 +127,8 @@ public final class TablesBenchmark implements Callable<Integer> {
             for (int i = 0; i < times.length; i++) {
                 times[i] = join(connection, rows);
             }
-            rates.add(new Rate("join with files", rows / IntStream.range(0, JOIN_ROUNDS).mapToDouble(i -> times[i])
-                    .sorted().skip(JOIN_ROUNDS / 2).findFirst().orElseThrow()));
+            Arrays.sort(times);
+            rates.add(new Rate("join with files", rows / times[JOIN_ROUNDS / 2]));
         }
         rates.add(repeat("lookups by key", database, "SELECT path, label, score FROM boxes WHERE id = ?",
                 (statement, random) -> {
@@ -166,7 +169,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     private static List<Rate> load(Connection connection, int count) throws SQLException {
         execute(connection, BOXES);
         long start = System.nanoTime();
-        copy(connection, "boxes", count, id -> id + "\t" + path(id / BOXES_PER_FILE) + "\tclass" + id % 80 + "\t"
+        copy(connection, "boxes (id, path, label, x, y, score)", count, id -> id + "\t" + path(id / BOXES_PER_FILE) + "\tclass" + id % 80 + "\t"
                 + id % 640 + "\t" + id % 480 + "\t0." + id % 997);
         long loaded = System.nanoTime();
         execute(connection, "CREATE INDEX ON boxes (path)");

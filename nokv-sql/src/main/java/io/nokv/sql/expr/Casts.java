@@ -248,7 +248,7 @@ public final class Casts {
 
     static long parseWhole(String text, String type) {
         String digits = text.strip();
-        if (!WHOLE.matcher(digits).matches()) {
+        if (!isPlainNumber(digits, false) && !WHOLE.matcher(digits).matches()) {
             throw invalid(text, type);
         }
         try {
@@ -334,7 +334,7 @@ public final class Casts {
             default -> {
             }
         }
-        if (!DECIMAL.matcher(digits).matches()) {
+        if (!isPlainNumber(digits, true) && !DECIMAL.matcher(digits).matches()) {
             throw invalid(text, "DOUBLE");
         }
         double value = Double.parseDouble(digits);
@@ -378,5 +378,16 @@ public final class Casts {
 
     public static String shorten(String text) {
         return text.length() <= 64 ? text : text.substring(0, 64) + "...";
+    }
+
+    /** Recognizes digits with an optional fraction. COPY parses millions of them, and a regular expression takes much longer. */
+    private static boolean isPlainNumber(String text, boolean allowsPoint) {
+        int point = allowsPoint ? text.indexOf('.', 1) : -1;
+        for (int i = 0; i < text.length(); i++) {
+            if (i != point && (text.charAt(i) < '0' || text.charAt(i) > '9')) {
+                return false;
+            }
+        }
+        return !text.isEmpty();
     }
 }

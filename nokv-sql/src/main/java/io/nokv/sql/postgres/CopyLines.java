@@ -1,5 +1,6 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.sql.api.SqlFailure;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ final class CopyLines implements CopyRows {
     private final CopyFormat format;
     private final Consumer<List<String>> rows;
     private final int mostBytes;
-    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private final ByteWriter line = new ByteWriter();
     private boolean quoted;
     private boolean escaped;
     private boolean afterReturn;
@@ -49,9 +50,30 @@ final class CopyLines implements CopyRows {
 
     @Override
     public void add(byte[] data) {
-        for (byte c : data) {
-            take(c);
+        for (int at = 0; at < data.length; at++) {
+            int end = ended || escaped ? at : plainUntil(data, at);
+            if (end > at) {
+                afterReturn = false;
+                line.raw(data, at, end - at);
+                at = end;
+            }
+            if (at < data.length) {
+                take(data[at]);
+            }
         }
+    }
+
+    /** Returns the end of the bytes that have no special meaning and fit into the line. */
+    private int plainUntil(byte[] data, int from) {
+        int quote = format.csv() ? format.quote() : '\\';
+        int escape = format.csv() ? format.escape() : '\\';
+        int limit = from + Math.min(data.length - from, mostBytes - line.size());
+        int at = from;
+        while (at < limit && data[at] != '\n' && data[at] != '\r' && data[at] != quote && data[at] != escape
+                && data[at] != EOF) {
+            at++;
+        }
+        return at;
     }
 
     @Override
@@ -103,11 +125,11 @@ final class CopyLines implements CopyRows {
                     + mostBytes
                     + " bytes", null);
         }
-        line.write(c);
+        line.u8(c & 0xFF);
     }
 
     private void line() {
-        byte[] bytes = line.toByteArray();
+        byte[] bytes = line.toBytes();
         longestLine = Math.max(longestLine, bytes.length);
         line.reset();
         String text;

@@ -1,6 +1,8 @@
 package io.nokv.sql.table;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Index;
@@ -10,6 +12,7 @@ import io.nokv.sql.scratch.RowSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredRows implements RowStore {
     private static final int MAX_BUFFERED_ROWS = 512;
+    private static final int MIN_KEYS_PER_SEEK = 64;
     private static final long MAX_BUFFERED_BYTES = 512 << 10;
 
     /** The buffered rows exist as values, in their encoding, and as the stored values that they replace. */
@@ -203,6 +207,14 @@ public final class StoredRows implements RowStore {
         }
     }
 
+    /** Returns whether nothing is stored from the first to the last of some ascending keys, as is usual in a sorted load. */
+    private boolean isUnused(long space, List<byte[]> keys) {
+        try (TableReader.Cursor existing = storage.scan(stored, space, keys.getFirst(), Bytes.successor(keys.getLast()),
+                false)) {
+            return !existing.next();
+        }
+    }
+
     /** Reads all keys at once, and then applies the changes in their order. */
     private void writeChecked(long space, @Nullable Index index, List<KeyChange> changes) {
         List<byte[]> keys = new ArrayList<>(changes.size());
@@ -219,7 +231,9 @@ public final class StoredRows implements RowStore {
         if (!unlocked.isEmpty()) {
             locks.lock(space, unlocked);
         }
-        List<byte @Nullable []> values = storage.multiGet(stored, space, keys);
+        List<byte @Nullable []> values = ascending && keys.size() >= MIN_KEYS_PER_SEEK && isUnused(space, keys)
+                ? Collections.nCopies(keys.size(), null)
+                : storage.multiGet(stored, space, keys);
         // Ascending keys cannot repeat.
         Map<ByteBuffer, KeyChange> latest = ascending ? null : HashMap.newHashMap(changes.size());
         List<TableWriter.Write> writes = new ArrayList<>(changes.size());

@@ -84,6 +84,36 @@ class PostgresCopyTest {
         }
     }
 
+    @Test
+    void aPermanentTableIsCopiedInEveryFormat() throws SQLException, IOException {
+        try (Connection c = connect()) {
+            CopyManager copies = c.unwrap(PGConnection.class).getCopyAPI();
+            rows(c, "CREATE TABLE notes (id int PRIMARY KEY, body text, score numeric CHECK (score >= 0), n serial)");
+            rows(c, "CREATE INDEX ON notes (body)");
+            rows(c, "INSERT INTO notes SELECT n, CASE WHEN n > 1 THEN E'a\\t\"b\",\\n' || n END, n / 4.0"
+                    + " FROM generate_series(1, 1234) n");
+            String all = "SELECT concat(id, body, score) FROM notes ORDER BY body";
+            String expected = rows(c, all);
+            String columns = "COPY notes (id, body, score) ";
+            for (String format : new String[]{"text", "csv", "binary"}) {
+                ByteArrayOutputStream out = new ByteArrayOutputStream();
+                assertEquals(1_234, copies.copyOut(columns + "TO STDOUT (FORMAT " + format + ")", out));
+                rows(c, "DELETE FROM notes");
+                assertEquals(1_234, copies.copyIn(columns + "FROM STDIN (FORMAT " + format + ")",
+                        new ByteArrayInputStream(out.toByteArray())));
+                assertEquals(expected, rows(c, all));
+            }
+            assertEquals(2, copies.copyIn(columns + "FROM STDIN (FORMAT jsonl)",
+                    new StringReader("{\"id\": -1, \"body\": \"x\"}\n{\"id\": -2, \"score\": 1.5}\n")));
+            String good = IntStream.range(-900, -100).mapToObj(i -> i + "\tx\t0\n").collect(Collectors.joining());
+            assertFailure(failure(c, columns + "FROM STDIN", good + "7\tx\t0\n"), "23505", "line 801");
+            assertFailure(failure(c, columns + "FROM STDIN", good + "-900\tx\t0\n"), "23505", "line 801");
+            assertFailure(failure(c, columns + "FROM STDIN", good + "0\tx\t-1\n"), "23514", "line 801");
+            assertEquals("1236", rows(c, "SELECT count(DISTINCT n) FROM notes"));
+            rows(c, "DROP TABLE notes");
+        }
+    }
+
     /** A copy is one change, whatever ends it. */
     @Test
     void aCopyThatFailsLeavesNothing() throws SQLException {
