@@ -169,8 +169,9 @@ public final class TablesBenchmark implements Callable<Integer> {
     private static List<Rate> load(Connection connection, int count) throws SQLException {
         execute(connection, BOXES);
         long start = System.nanoTime();
-        copy(connection, "boxes (id, path, label, x, y, score)", count, id -> id + "\t" + path(id / BOXES_PER_FILE) + "\tclass" + id % 80 + "\t"
-                + id % 640 + "\t" + id % 480 + "\t0." + id % 997);
+        copy(connection, "boxes (id, path, label, x, y, score)", count,
+                id -> id + "\t" + path(id / BOXES_PER_FILE) + "\tclass" + id % 80 + "\t"
+                        + id % 640 + "\t" + id % 480 + "\t0." + id % 997);
         long loaded = System.nanoTime();
         execute(connection, "CREATE INDEX ON boxes (path)");
         return List.of(new Rate("COPY", 1e9 * count / (loaded - start)),

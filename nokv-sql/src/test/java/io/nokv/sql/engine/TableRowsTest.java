@@ -151,6 +151,25 @@ final class TableRowsTest {
     }
 
     @Test
+    void aPinnedSessionReadsItsSnapshotAndCannotWrite() {
+        SQL.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'before')");
+        SQL.update("UPDATE jobs SET state = 'done'");
+        SQL.update(a, "SET nokv.snapshot = 'before'");
+        assertEquals("1 2 3 4", run(a, "SELECT id FROM jobs WHERE state = 'ready'"));
+        assertEquals("25006", run(a, GROW));
+        assertEquals("25006", run(a, CLAIM));
+    }
+
+    @Test
+    void createTableAsCanChangeAndLockOtherTables() {
+        assertEquals(2, SQL.update("CREATE TABLE moved AS WITH gone AS (DELETE FROM jobs WHERE id < 3 RETURNING id)"
+                + " SELECT * FROM gone"));
+        assertEquals(1, SQL.update("CREATE TABLE claimed AS " + CLAIM));
+        assertEquals(List.of("3|3|2"),
+                SQL.lines("SELECT (SELECT sum(id) FROM moved), (SELECT id FROM claimed), count(*) FROM jobs"));
+    }
+
+    @Test
     @Tag(Tier.INTEGRATION)
     void aLargeStatementDoesNotSeeItsOwnWrites() {
         run(a, "BEGIN");
@@ -193,6 +212,10 @@ final class TableRowsTest {
 
     @Test
     void keysAndRowsHaveLimits() {
+        String huge = "x".repeat(70_000);
+        assertEquals(List.of("0|0|4"), SQL.lines("SELECT (SELECT count(*) FROM jobs WHERE tag = ?),"
+                + " (SELECT count(*) FROM jobs WHERE tag IN (?, 'a')), (SELECT count(*) FROM jobs WHERE state < ?)",
+                huge, huge, huge));
         assertEquals("54000", SQL.state("UPDATE jobs SET state = repeat('x', 2700) WHERE id = 1"));
         SQL.update("ALTER TABLE jobs ADD COLUMN body text");
         assertEquals(1,
