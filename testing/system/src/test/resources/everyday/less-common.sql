@@ -23,6 +23,8 @@ SELECT t FROM t
 SELECT ROW(k, v), (k, n)::text FROM t
 SELECT array_agg((k, v)) FROM t
 SELECT cardinality(array_sample(ARRAY[1, 2, 3], 2)), cardinality(array_shuffle(ARRAY[1, 2])), array_fill(0, ARRAY[2])
+!CREATE TEMP TABLE u (size bigint CHECK (size >= 0)); INSERT INTO u VALUES (NULL), (1); INSERT INTO u VALUES (-1)
+COMMENT ON TABLE t IS 'x'
 -- Rows as values.
 SELECT t, t::text, md5(t::text) AS hash FROM t ORDER BY 1
 SELECT (name, '', 'a "b" \c', NULL, mtime, ARRAY[uid, gid], (uid, size > 0), xattrs) FROM files WHERE uid = 1

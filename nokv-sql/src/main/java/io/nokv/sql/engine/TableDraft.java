@@ -227,6 +227,10 @@ final class TableDraft {
     }
 
     private static Column.Type storable(Column column) {
+        if (column.type().array() == Column.Type.RECORD_ARRAY) {
+            throw SqlState.NOT_SUPPORTED.failure("a table cannot store the row values of column " + column.label())
+                    .withHint("select their fields, or convert them with to_jsonb");
+        }
         if (column.type().isObjectName() || column.type().hasObjectNames()) {
             throw SqlState.NOT_SUPPORTED.failure(
                     "a table cannot have a column of type " + column.type() + "; cast the column to text or oid");

@@ -46,6 +46,12 @@ final class CompositeValuesTest {
     }
 
     @Test
+    void aTableCannotStoreARow() {
+        assertEquals("0A000", sql.state("CREATE TABLE u AS SELECT (1, 2) AS r"));
+        assertEquals("0A000", sql.state("CREATE TEMP TABLE u AS SELECT array_agg((1, 2)) AS r"));
+    }
+
+    @Test
     void aJsonPathIsBounded() {
         String query = "SELECT jsonb_path_query_array(jsonb_build_array(repeat('x', 10000)), ?)";
         assertEquals("54000", sql.state(query, "$" + "[0, 0]".repeat(40)));

@@ -39,6 +39,20 @@ final class UuidTest {
     }
 
     @Test
+    void aUuidIsTheKeyOfAPermanentTable() {
+        sql.update("CREATE TABLE u (id uuid PRIMARY KEY, i int, until timestamptz DEFAULT 'infinity')");
+        sql.update("CREATE INDEX ON u (until)");
+        sql.update("INSERT INTO u (id, i) SELECT md5(i::text)::uuid, i FROM generate_series(1, 100) i");
+        String upperHalf = "'80000000-0000-0000-0000-000000000000'";
+        assertEquals(
+                sql.rows("SELECT i FROM generate_series(1, 100) i WHERE md5(i::text) >= '8' ORDER BY md5(i::text)"),
+                sql.rows("SELECT i::bigint FROM u WHERE id >= " + upperHalf + " ORDER BY id"));
+        assertEquals(1, sql.value("SELECT i FROM u WHERE id = ?", "C4CA4238A0B923820DCC509A6F75849B"));
+        assertEquals(100L, sql.value("SELECT count(*) FROM u WHERE until > 'tomorrow'"));
+        assertEquals("23505", sql.state("INSERT INTO u (id) VALUES (md5('1')::uuid)"));
+    }
+
+    @Test
     void aRandomUuidIsTextInTheDialectNokvAndFitsAColumnInBoth() {
         sql.update("CREATE TEMP TABLE u (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), v int)");
         for (String dialect : List.of("nokv", "postgresql")) {
