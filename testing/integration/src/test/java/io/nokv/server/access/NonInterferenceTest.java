@@ -73,7 +73,9 @@ class NonInterferenceTest {
     void hiddenRowsChangeNoResponseAndNoCallChangesThem() throws Exception {
         Replay.run(NonInterferenceTest.class, "hiddenRowsChangeNoResponseAndNoCallChangesThem", entropy -> {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
-            IntPredicate goesOn = round -> round < Math.ceilDiv(STEPS, STEPS_PER_ROUND) || System.nanoTime() - end < 0;
+            // The whole deck must be drawn, or a kind of call could be missed.
+            int steps = Math.max(STEPS, kinds.stream().mapToInt(Kind::weight).sum());
+            IntPredicate goesOn = round -> round < Math.ceilDiv(steps, STEPS_PER_ROUND) || System.nanoTime() - end < 0;
             for (int first = 0; goesOn.test(first); first += MAX_ROUNDS) {
                 int done = first;
                 play(new Random(entropy.nextLong()), round -> round < MAX_ROUNDS && goesOn.test(done + round));
