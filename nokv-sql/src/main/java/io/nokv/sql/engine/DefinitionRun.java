@@ -62,6 +62,15 @@ final class DefinitionRun {
         return new Run(plan, parameters, statementId, 0, millisLeft(), plan.locks() || plan.changes() ? locks : null);
     }
 
+    /** Works like {@link #of}, for a client's query, which may lock rows. It must run inside {@link #atomically}. */
+    Run locking(PlannedStatement plan, Object[] parameters) {
+        if (!plan.locks() && !plan.changes()) {
+            return of(plan, parameters);
+        }
+        txn().lockAs(context.lockId);
+        return of(plan, parameters).with(Objects.requireNonNull(locks), 0);
+    }
+
     /**
      * Runs steps so that all or none of them take effect. Outside a transaction block it opens one for them, and commits it.
      *

@@ -70,7 +70,7 @@ final class TableCommands {
         TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
         draft.addResult(query.columns(), statement.columns());
         TableDefinition table = create(draft.table());
-        return statement.withData() ? changes.fill(run.of(query.plan(), parameters), run.txn(), table, true) : 0;
+        return statement.withData() ? changes.fill(run.locking(query.plan(), parameters), run.txn(), table, true) : 0;
     }
 
     private TableDefinition create(TableDefinition table) {

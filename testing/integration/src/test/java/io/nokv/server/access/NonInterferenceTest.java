@@ -113,6 +113,7 @@ class NonInterferenceTest {
     private void play(List<TwinServer> twins, TwinRound round, Random random) throws Exception {
         try (UserConnection first = new UserConnection(twins.get(0), round);
                 UserConnection second = new UserConnection(twins.get(1), round)) {
+            List<String> tables = round.fixedTables();
             int nextCrossing = 0;
             for (int step = 0; step < STEPS_PER_ROUND; step++) {
                 List<Kind> next = new ArrayList<>();
@@ -145,6 +146,7 @@ class NonInterferenceTest {
                     }
                 }
             }
+            assertEquals(tables, round.fixedTables(), "the user changed a table without the privilege");
         }
     }
 

@@ -27,6 +27,7 @@ import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.database.HotDirectory;
@@ -46,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One user and three mounts in both servers, which differ only in what the user may not see. The user may change all of {@link #own} and has no
@@ -93,6 +95,8 @@ final class TwinRound {
 
     /** A version between the creation of the files of the latest {@link Crossing} and its transaction. */
     long beforeCrossing;
+    /** A version at which the user could read the tables {@code revoked} and {@code dropped}. */
+    final long beforeRevoke;
 
     private final List<TwinServer> twins;
     private final Random random;
@@ -143,6 +147,7 @@ final class TwinRound {
             }
         });
         inBoth((side, _) -> createViews(side));
+        inBoth((side, _) -> createTables(side));
         inBoth((side, admin) -> {
             admin.sources().change(mount, at.get("rw"), new SourceChange.Claim("s3://b/", "none", "f", 3_600_000));
             String hidden = SECRET + variant(side);
@@ -150,6 +155,8 @@ final class TwinRound {
         });
         read();
         beforeCrossing = versions.getLast();
+        beforeRevoke = versions.getLast();
+        inBoth((side, _) -> asRoot(side, "REVOKE SELECT ON revoked FROM " + user, "DROP TABLE dropped"));
         for (int i = 0; i < 6; i++) {
             changeBorder();
             changeHidden();
@@ -253,11 +260,49 @@ final class TwinRound {
 
     /** Root shares one view of everything. Its other views differ between the servers, in their names and in their queries. */
     private void createViews(int side) {
+        asRoot(side, "CREATE VIEW shared AS SELECT path, inode, size, xattrs FROM files",
+                "GRANT SELECT ON shared TO PUBLIC", "CREATE VIEW " + SECRET + side + " AS SELECT path FROM files",
+                "CREATE VIEW unshared AS SELECT '" + SECRET + side + "' AS " + SECRET + side);
+    }
+
+    /**
+     * The user may read {@code notes}, change {@code results} and insert into {@code inbox}. The rows of {@code inbox} and all other tables differ
+     * between the servers. The user could once read {@code revoked} and {@code dropped}. Both servers use up as many table IDs, which are observable.
+     */
+    private void createTables(int side) {
+        String secret = SECRET + side;
+        asRoot(side, "CREATE TABLE notes (inode bigint PRIMARY KEY, note text)",
+                "INSERT INTO notes SELECT inode, 'note' FROM files WHERE path LIKE '/ro/%'",
+                "CREATE TABLE results (id int PRIMARY KEY, path text UNIQUE)", "CREATE TABLE inbox (line text)",
+                "INSERT INTO inbox VALUES ('" + secret + "')", "GRANT SELECT ON notes TO PUBLIC",
+                "GRANT ALL ON results TO " + user, "GRANT INSERT ON inbox TO " + user,
+                "CREATE TABLE " + secret + "_table (id serial PRIMARY KEY)",
+                "CREATE TABLE hidden (id serial, " + secret + " text UNIQUE DEFAULT '" + secret + "')",
+                "INSERT INTO hidden (" + secret + ") SELECT 'row' || n FROM generate_series(0, " + 9 * side + ") n",
+                "CREATE VIEW of_hidden AS SELECT id FROM hidden", "GRANT SELECT ON of_hidden TO PUBLIC",
+                "CREATE TABLE revoked AS SELECT '" + secret + "' AS line",
+                "CREATE TABLE dropped AS SELECT '" + secret + "' AS line", "GRANT SELECT ON revoked, dropped TO " + user);
+        if (profile != Profile.READER) {
+            asRoot(side, "GRANT CREATE ON MOUNT " + mount + " TO " + user);
+        }
+    }
+
+    /** Returns the versions, grants and sizes of the tables that the user may not change, by server. */
+    List<String> fixedTables() {
+        return IntStream.range(0, 2).mapToObj(side -> {
+            try (NamespaceView view = twins.get(side).admin.view(0)) {
+                TableReader tables = view.tables(mount);
+                return Stream.of("notes", "hidden", "revoked", SECRET + side + "_table").map(tables::find)
+                        .map(table -> table.version() + " " + table.owner() + table.grants() + tables.size(table))
+                        .toList().toString();
+            }
+        }).toList();
+    }
+
+    private void asRoot(int side, String... statements) {
         try (SqlSession root = twins.get(side).sql
                 .open(new SqlEngine.SessionOptions(mount, "root", "root", ZoneOffset.UTC))) {
-            for (String statement : List.of("CREATE VIEW shared AS SELECT path, inode, size, xattrs FROM files",
-                    "GRANT SELECT ON shared TO PUBLIC", "CREATE VIEW " + SECRET + side + " AS SELECT path FROM files",
-                    "CREATE VIEW unshared AS SELECT '" + SECRET + side + "' AS " + SECRET + side)) {
+            for (String statement : statements) {
                 root.execute(root.prepare(statement), List.of(), 1, 0, 0).close();
             }
         }

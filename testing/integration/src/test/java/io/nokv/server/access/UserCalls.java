@@ -157,7 +157,7 @@ final class UserCalls {
                     "SELECT relname, relacl FROM pg_class WHERE relacl IS NOT NULL",
                     "SELECT * FROM information_schema.table_privileges")));
 
-    /** Statements on views and temporary tables. Each list runs in order, as one call. */
+    /** Statements on views, and on temporary and permanent tables. Each list runs in order, as one call. */
     private static final List<List<String>> RELATIONS = List.of(
             List.of("SELECT * FROM shared WHERE path >= :path", "SELECT count(*), sum(size) FROM shared"),
             List.of("SELECT * FROM shared WHERE inode = :inode FOR UPDATE NOWAIT"),
@@ -175,7 +175,36 @@ final class UserCalls {
                     "SELECT c.*, f.size, i.size, PATH_OF(CURRENT_CATALOG, c.inode) FROM copied c"
                             + " LEFT JOIN files f ON f.path = c.path LEFT JOIN inodes i ON i.inode = c.inode",
                     "UPDATE files f SET size = 1 FROM copied c WHERE f.inode = c.inode AND c.path = :path",
-                    "DROP TABLE copied"));
+                    "DROP TABLE copied"),
+            List.of("SELECT n.*, f.path FROM notes n LEFT JOIN files f USING (inode) ORDER BY 1, 3",
+                    "UPDATE notes SET note = 'mine'", "SELECT * FROM notes FOR UPDATE NOWAIT", "TRUNCATE notes",
+                    "ALTER TABLE notes ADD x int", "CREATE INDEX ON notes (note)", "GRANT ALL ON notes TO secret0u0",
+                    "DROP TABLE notes"),
+            List.of("INSERT INTO results VALUES (:small, :path) ON CONFLICT (id) DO UPDATE SET path = NULL",
+                    "SELECT r.*, f.size FROM results r LEFT JOIN files f USING (path) ORDER BY 1",
+                    "DELETE FROM results WHERE id = :small RETURNING *"),
+            List.of("INSERT INTO inbox VALUES (:value)", "INSERT INTO inbox VALUES ('x') RETURNING *",
+                    "SELECT count(*) FROM inbox", "EXPLAIN SELECT * FROM inbox", "DELETE FROM inbox WHERE line = 'secret0'",
+                    "CREATE TEMP TABLE leak AS TABLE inbox",
+                    "INSERT INTO inbox SELECT line FROM inbox WHERE line = 'secret1'"),
+            List.of("SELECT * FROM hidden", "SELECT secret0 FROM hidden", "SELECT * FROM secret0_table",
+                    "SELECT * FROM of_hidden", "EXPLAIN SELECT * FROM hidden", "INSERT INTO hidden DEFAULT VALUES",
+                    "SELECT nextval('hidden_id_seq')", "SELECT nextval('secret0_table_id_seq')",
+                    "SELECT pg_get_serial_sequence('secret0_table', 'id')", "CREATE TEMP TABLE copy (LIKE hidden)",
+                    "DROP TABLE secret0_table", "DROP VIEW secret1_table", "DROP INDEX hidden_secret0_key",
+                    "ALTER TABLE IF EXISTS secret1_table ADD x int", "COMMENT ON COLUMN hidden.secret0 IS 'x'",
+                    "GRANT SELECT ON secret0_table TO PUBLIC", "SELECT to_regclass('secret0_table')"),
+            List.of("SELECT * FROM revoked FOR VERSION AS OF :beforeRevoke",
+                    "SELECT * FROM dropped FOR VERSION AS OF :beforeRevoke",
+                    "SELECT set_config('nokv.snapshot', CAST(CAST(:beforeRevoke AS bigint) AS text), false) IS NULL",
+                    "SELECT * FROM revoked", "SELECT * FROM dropped", "SELECT count(*) FROM notes",
+                    "SELECT relname FROM pg_class WHERE relkind = 'r' ORDER BY 1", "RESET nokv.snapshot"),
+            List.of("SELECT * FROM pg_tables", "SELECT relname, reltuples, relpages FROM pg_class WHERE relname <> 'inbox'",
+                    "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint",
+                    "SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef"),
+            List.of("CREATE TABLE own AS SELECT path, inode FROM files", "CREATE INDEX ON own (inode)",
+                    "ALTER TABLE own ADD id serial PRIMARY KEY", "SELECT count(*), max(id) FROM own",
+                    "ALTER TABLE own OWNER TO root", "DROP TABLE own"));
 
     /** The paths of the HTTP server, without those below {@code /console/api/}. */
     static final List<String> PATHS = List.of("/", "/console", "/console/", "/healthz", "/readyz", "/metrics",
@@ -337,6 +366,7 @@ final class UserCalls {
             case "session" -> a.session();
             case "past" -> a.pastVersion();
             case "before" -> a.round.beforeCrossing;
+            case "beforeRevoke" -> a.round.beforeRevoke;
             case "pub" -> "/top/pub";
             case "snapshotRoot" -> a.snapshotRoot();
             case "snapshotVersion" -> a.snapshotVersion();
