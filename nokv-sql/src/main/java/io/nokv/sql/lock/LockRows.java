@@ -2,6 +2,7 @@ package io.nokv.sql.lock;
 
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
@@ -53,6 +54,11 @@ public final class LockRows implements Operator {
 
     @Override
     public Cursor open(Execution x) {
+        for (Target target : targets) {
+            if (target.table != null) {
+                x.views().current().tables(target.table.mount()).require(target.table.table(), StoredTable.UPDATE);
+            }
+        }
         long dropped = offset == null ? 0 : RowOperators.count(offset.eval(null, x), "OFFSET");
         long limit = fetch == null ? Long.MAX_VALUE : RowOperators.count(fetch.eval(null, x), "FETCH");
         return limit == 0

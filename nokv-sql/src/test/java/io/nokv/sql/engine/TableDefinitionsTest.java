@@ -116,7 +116,6 @@ final class TableDefinitionsTest {
         run(a, "CREATE TABLE u (id serial)");
         assertEquals("changed 1", run(a, "INSERT INTO u DEFAULT VALUES"));
         assertEquals("1", run(a, "SELECT id FROM u"));
-        run(b, "BEGIN ISOLATION LEVEL READ COMMITTED");
         assertEquals("42P01", run(sql.session, "SELECT id FROM u"));
         run(a, "COMMIT");
         assertEquals("1", run(sql.session, "SELECT id FROM u"));

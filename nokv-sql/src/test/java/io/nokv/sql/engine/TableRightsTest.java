@@ -166,6 +166,8 @@ final class TableRightsTest {
     void aLaterUserOfTheSameNameInheritsNothing() {
         run(root, "CREATE TABLE shared (v text)");
         run(root, "GRANT SELECT ON shared TO ann");
+        assertEquals("2BP01", run(root, "DROP USER ann"));
+        run(root, "ALTER TABLE t OWNER TO CURRENT_USER");
         Stream.of("DROP USER ann", "CREATE USER ann", "GRANT ALL ON MOUNT m TO ann").forEach(sql::update);
         SqlSession later = login("ann");
         assertEquals(MISSING, run(later, "SELECT v FROM t"));

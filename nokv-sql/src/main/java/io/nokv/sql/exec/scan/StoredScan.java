@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.scan;
 
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.catalog.TableDefinition;
@@ -21,8 +22,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +73,15 @@ public final class StoredScan implements StreamingOperator {
     }
 
     private TableReader reader(Execution x) {
-        return x.views().tables(asOf, x).tables(mount);
+        NamespaceView view = x.views().tables(asOf, x);
+        TableReader reader = view.tables(mount);
+        // The definition was looked up a moment earlier, when a time such as now() meant another version.
+        if (asOf != null && x.memos().<Set<Long>>stateOf(table.stored(), HashSet::new).add(view.version())
+                && !Objects.requireNonNull(table.stored()).isVersionOf(reader.find(table.name()))) {
+            throw SqlState.STALE_DEFINITION.failure("table " + table.name()
+                    + " was altered or dropped at about the time in AS OF; run the statement again");
+        }
+        return reader;
     }
 
     /** Returns the number of rows within the bounds if it is at most {@code limit}, and otherwise the number in the whole table. */
