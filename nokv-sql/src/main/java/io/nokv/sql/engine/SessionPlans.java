@@ -12,6 +12,7 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.relation.StatementRelations;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The planner as one session sees it, with its dialect, its temporary relations, and the views and tables that its user may see. */
@@ -114,8 +116,13 @@ final class SessionPlans {
 
     /** Plans a statement over a table that does not exist yet, to find its errors. */
     void validate(String sql, TableDefinition table) {
-        plan(sql, List.of(), context.dialect(), new TempDefinitions(Map.of(table.name(), table), Map.of()),
-                StoredRelations.NONE);
+        try {
+            plan(sql, List.of(), context.dialect(), new TempDefinitions(Map.of(table.name(), table), Map.of()),
+                    StoredRelations.NONE);
+        } catch (SqlFailure e) {
+            // The position and the clause belong to a text that the client has not written.
+            throw new SqlFailure(e.sqlState(), e.reason(), e.message(true, false).replace(" WHERE", " CHECK"), e);
+        }
     }
 
     /** Fails with 42501 if the user could not run a statement. */
@@ -216,6 +223,26 @@ final class SessionPlans {
                     .failure("cannot drop, rename or change the type of a column of view " + view.name()
                             + "; drop the view first");
         }
-        return new ViewDefinition(view.name(), columns, view.query());
+        return new ViewDefinition(view.name(), columns, withFixedColumns(view.query(), query));
+    }
+
+    /** Names the columns that {@code *} has now, so that the view keeps them when a permanent table gets or loses others. */
+    private String withFixedColumns(String text, Prepared query) {
+        if (!query.tables().hasTable() || !StatementRelations.selectsAllColumns(text)) {
+            return text;
+        }
+        String fixed = query.columns().stream().map(column -> CopyStatement.quoted(column.label()))
+                .collect(Collectors.joining(", ", "SELECT ", " FROM (" + text + ") AS fixed"));
+        try {
+            plan(fixed, List.of(), query.dialect(), query.temporary(), unbound);
+            return fixed;
+        } catch (SqlFailure e) {
+            if (!e.sqlState().startsWith("42")) {
+                throw e;
+            }
+            throw SqlState.INVALID_TABLE_DEFINITION
+                    .failure("a view with * on a permanent table needs a distinct name for each column of its query", e)
+                    .withHint("add aliases, or list the columns");
+        }
     }
 }

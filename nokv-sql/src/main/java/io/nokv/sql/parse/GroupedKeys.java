@@ -80,7 +80,7 @@ final class GroupedKeys {
         keys.stream().filter(SqlIdentifier.class::isInstance).forEach(key -> addColumns(key, null, grouped));
         Set<String> used = new LinkedHashSet<>();
         List<String> key = primaryKey(table.getTable());
-        if (key.isEmpty() || !grouped.containsAll(key)) {
+        if (key.isEmpty() || !key.stream().allMatch(column -> grouped.stream().anyMatch(column::equalsIgnoreCase))) {
             return used;
         }
         addColumns(select.getSelectList(), null, used);

@@ -114,6 +114,22 @@ public final class StatementRelations implements RelationResolver {
         });
     }
 
+    /** Returns whether a query selects all columns of a table anywhere. */
+    public static boolean selectsAllColumns(String query) {
+        List<SqlCall> found = new ArrayList<>();
+        ((ParsedStatement.Planned) StatementParser.parse(query)).tree().accept(new SqlBasicVisitor<@Nullable Void>() {
+            @Override
+            public @Nullable Void visit(SqlCall call) {
+                if (call instanceof SqlSelect select && select.getSelectList().stream()
+                        .anyMatch(item -> item instanceof SqlIdentifier name && name.isStar())) {
+                    found.add(call);
+                }
+                return super.visit(call);
+            }
+        });
+        return !found.isEmpty();
+    }
+
     /** Returns whether a function changes the database or a session. The name may be in any case. */
     public static boolean hasSideEffects(String function) {
         FunctionOperator own = FunctionOperator.find(function);
@@ -366,12 +382,8 @@ public final class StatementRelations implements RelationResolver {
         }
         SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(view.query())).tree();
         visit(query, inside);
-        // A * in the query does not pass on the columns that were added to a table later.
-        List<String> columns = view.columns().stream().map(Column::label).toList();
-        return TableSamples.select(
-                columns.stream().<SqlNode>map(column -> new SqlIdentifier(List.of(view.name(), column), position))
-                        .toList(),
-                as(query, view.name(), columns), null);
+        return TableSamples.select(List.of(SqlIdentifier.star(position)),
+                as(query, view.name(), view.columns().stream().map(Column::label).toList()), null);
     }
 
     private static SqlNode as(SqlNode query, String alias, List<String> columns) {

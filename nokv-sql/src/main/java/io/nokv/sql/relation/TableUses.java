@@ -65,6 +65,11 @@ public final class TableUses {
         return uses.isEmpty();
     }
 
+    /** Returns whether one of the names means a table. */
+    public boolean hasTable() {
+        return uses.values().stream().anyMatch(use -> use.table != null);
+    }
+
     /** Returns whether a table is read with AS OF. */
     public boolean isHistorical() {
         return isHistorical;

@@ -17,13 +17,13 @@ class ErrorFieldsTest {
 
     @Test
     void thePositionAndTheHintAreSeparateFields() {
-        String sql = "\n  CREATE TABLE t (a int)";
+        String sql = "\n  CREATE SEQUENCE s";
         SqlFailure failure = assertThrows(SqlFailure.class, () -> StatementParser.parse(sql));
         Map<Character, String> fields = ErrorFields.of(failure, "ERROR", sql);
-        assertEquals(List.of("CREATE TABLE is not supported", "Use CREATE TEMP TABLE.", "4"),
+        assertEquals(List.of("CREATE SEQUENCE is not supported", "Use an identity column, or CREATE TEMP SEQUENCE.", "4"),
                 List.of(fields.get('M'), fields.get('H'), fields.get('P')));
-        assertEquals("CREATE TABLE is not supported; use CREATE TEMP TABLE (line 2, column 3)", failure.getMessage());
-        assertEquals("CREATE TABLE is not supported (line 2, column 3)",
+        assertEquals("CREATE SEQUENCE is not supported; use an identity column, or CREATE TEMP SEQUENCE (line 2, column 3)", failure.getMessage());
+        assertEquals("CREATE SEQUENCE is not supported (line 2, column 3)",
                 ErrorFields.of(failure, "ERROR", null).get('M'));
     }
 
