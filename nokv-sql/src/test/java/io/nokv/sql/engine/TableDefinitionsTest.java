@@ -66,7 +66,8 @@ final class TableDefinitionsTest {
             sql.update("ALTER TABLE t " + action);
             assertEquals(space, stored("t").rowSpace(), action);
         }
-        for (String action : List.of("ADD r float8 DEFAULT random()", "ALTER n TYPE bigint", "DROP CONSTRAINT t_pkey")) {
+        for (String action : List.of("ADD r float8 DEFAULT random()", "ALTER n TYPE bigint",
+                "DROP CONSTRAINT t_pkey")) {
             sql.update("ALTER TABLE t " + action);
             assertNotEquals(space, stored("t").rowSpace(), action);
             space = stored("t").rowSpace();
@@ -234,16 +235,18 @@ final class TableDefinitionsTest {
     /** The encoding is a stored format. A change of these bytes needs a new version of it. */
     @Test
     void theEncodingOfADefinitionIsFixedAndDamageIsReported() {
-        sql.update("CREATE TABLE \"E\" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, x int, \"P\" numeric(5, 2) CHECK (p > 0))");
+        sql.update(
+                "CREATE TABLE \"E\" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, x int, \"P\" numeric(5, 2) CHECK (p > 0))");
         sql.update("ALTER TABLE e DROP x, ADD s varchar(3) NOT NULL DEFAULT 'é'");
         sql.update("CREATE INDEX i ON e (s DESC, p)");
         sql.update("COMMENT ON TABLE e IS 'c'");
         StoredTable table = stored("e");
         byte[] bytes = table.definition();
         assertEquals("0202450263100602046964000e494e5445474552000000306e65787476616c28276e6f6b762e655f69645f7365"
-+ "712729010c414c574159530210655f69645f73657102020202feffffff0f00060250000e444543494d414c0a04"
-+ "020101084e4f4e45000c0273000e564152434841520600000827c3a92704c3a9084e4f4e450004080c455f706b"
-+ "65790200000202020e026904040202040000000212455f705f636865636b0a70203e20300202", HexFormat.of().formatHex(bytes));
+                + "712729010c414c574159530210655f69645f73657102020202feffffff0f00060250000e444543494d414c0a04"
+                + "020101084e4f4e45000c0273000e564152434841520600000827c3a92704c3a9084e4f4e450004080c455f706b"
+                + "65790200000202020e026904040202040000000212455f705f636865636b0a70203e20300202",
+                HexFormat.of().formatHex(bytes));
         assertArrayEquals(bytes, DefinitionCodec.encode(DefinitionCodec.decode("m", table)));
         for (int length = 0; length < bytes.length; length++) {
             StoredTable cut = new StoredTable(1, "e", 1, 0, List.of(), table.spaces(), table.sequences(), List.of(),

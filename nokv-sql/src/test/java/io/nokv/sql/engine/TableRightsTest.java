@@ -85,12 +85,14 @@ final class TableRightsTest {
         Map<String, List<String>> needs = Map.of("SELECT count(*) FROM t WHERE id < 0", List.of("SELECT"),
                 "INSERT INTO t (v) SELECT 'x' WHERE false", List.of("INSERT"),
                 "INSERT INTO t (v) VALUES ('x') RETURNING 1", List.of("INSERT", "SELECT"),
-                "INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET v = 'x'", List.of("INSERT", "UPDATE", "SELECT"),
+                "INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET v = 'x'",
+                List.of("INSERT", "UPDATE", "SELECT"),
                 "UPDATE t SET v = 'y' WHERE id < 0", List.of("UPDATE", "SELECT"),
                 "WITH gone AS (DELETE FROM t WHERE id < 0) SELECT 1", List.of("DELETE", "SELECT"),
                 "MERGE INTO t USING (SELECT -1 AS id) s ON t.id = s.id WHEN MATCHED THEN DELETE",
                 List.of("DELETE", "SELECT"), "SELECT 1 FROM t WHERE id < 0 FOR UPDATE", List.of("SELECT", "UPDATE"),
-                "CREATE TEMP TABLE copy ON COMMIT DROP AS TABLE t", List.of("SELECT"), "TRUNCATE t", List.of("TRUNCATE"));
+                "CREATE TEMP TABLE copy ON COMMIT DROP AS TABLE t", List.of("SELECT"), "TRUNCATE t",
+                List.of("TRUNCATE"));
         needs.forEach((statement, privileges) -> {
             for (String missing : privileges) {
                 run(ann, "GRANT ALL ON t TO team");

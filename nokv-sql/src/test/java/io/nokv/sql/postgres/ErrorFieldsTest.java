@@ -20,9 +20,12 @@ class ErrorFieldsTest {
         String sql = "\n  CREATE SEQUENCE s";
         SqlFailure failure = assertThrows(SqlFailure.class, () -> StatementParser.parse(sql));
         Map<Character, String> fields = ErrorFields.of(failure, "ERROR", sql);
-        assertEquals(List.of("CREATE SEQUENCE is not supported", "Use an identity column, or CREATE TEMP SEQUENCE.", "4"),
+        assertEquals(
+                List.of("CREATE SEQUENCE is not supported", "Use an identity column, or CREATE TEMP SEQUENCE.", "4"),
                 List.of(fields.get('M'), fields.get('H'), fields.get('P')));
-        assertEquals("CREATE SEQUENCE is not supported; use an identity column, or CREATE TEMP SEQUENCE (line 2, column 3)", failure.getMessage());
+        assertEquals(
+                "CREATE SEQUENCE is not supported; use an identity column, or CREATE TEMP SEQUENCE (line 2, column 3)",
+                failure.getMessage());
         assertEquals("CREATE SEQUENCE is not supported (line 2, column 3)",
                 ErrorFields.of(failure, "ERROR", null).get('M'));
     }

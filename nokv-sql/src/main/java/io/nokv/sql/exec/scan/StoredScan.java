@@ -76,7 +76,7 @@ public final class StoredScan implements StreamingOperator {
         NamespaceView view = x.views().tables(asOf, x);
         TableReader reader = view.tables(mount);
         // The definition was looked up a moment earlier, when a time such as now() meant another version.
-        if (asOf != null && x.memos().<Set<Long>>stateOf(table.stored(), HashSet::new).add(view.version())
+        if (asOf != null && x.memos().<Set<Long>>stateOf(stored, HashSet::new).add(view.version())
                 && !Objects.requireNonNull(table.stored()).isVersionOf(reader.find(table.name()))) {
             throw SqlState.STALE_DEFINITION.failure("table " + table.name()
                     + " was altered or dropped at about the time in AS OF; run the statement again");

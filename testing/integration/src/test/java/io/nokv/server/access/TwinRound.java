@@ -281,7 +281,8 @@ final class TwinRound {
                 "INSERT INTO hidden (" + secret + ") SELECT 'row' || n FROM generate_series(0, " + 9 * side + ") n",
                 "CREATE VIEW of_hidden AS SELECT id FROM hidden", "GRANT SELECT ON of_hidden TO PUBLIC",
                 "CREATE TABLE revoked AS SELECT '" + secret + "' AS line",
-                "CREATE TABLE dropped AS SELECT '" + secret + "' AS line", "GRANT SELECT ON revoked, dropped TO " + user);
+                "CREATE TABLE dropped AS SELECT '" + secret + "' AS line",
+                "GRANT SELECT ON revoked, dropped TO " + user);
         if (profile != Profile.READER) {
             asRoot(side, "GRANT CREATE ON MOUNT " + mount + " TO " + user);
         }
