@@ -59,6 +59,11 @@ public record NokvProgram(List<String> command, Map<String, String> environment)
         return tool(List.of("-Xmx" + heap, "-XX:MaxNewSize=128m"));
     }
 
+    /** Runs the benchmark's own classes with the JVM options that the launcher gives {@code nokv import}. */
+    public static NokvProgram importer() {
+        return tool(List.of("-XX:MaxNewSize=96m", "-Dnokv.collectOldGeneration=true"));
+    }
+
     /** Runs the benchmark's own classes with the JVM options that the launcher gives a server. */
     public static NokvProgram server(List<String> javaOptions) throws IOException {
         List<String> options = new ArrayList<>(javaOptions);

@@ -26,7 +26,7 @@ public final class DelayedImport {
     public static void main(String[] arguments) throws IOException {
         ImportReport report;
         try (OpenNamespace open = CommandLine.populateCommand(new NamespaceArguments(), "--data", arguments[1])
-                .openOrCreate()) {
+                .openForImport(false)) {
             report = new TreeImport(open.forLoading(),
                     ImportOptions.of(arguments[0].getBytes(UTF_8), "default")
                             .withScanThreads(Integer.parseInt(arguments[2])),

@@ -67,7 +67,7 @@ public final class FollowBenchmark implements Callable<Integer> {
                 Files.createFile(tree.resolve(directoryOf(file) + "/part-" + file));
             }
             // The launcher's options for an import, without a limit on the heap.
-            NokvProgram importer = NokvProgram.tool(List.of("-XX:MaxNewSize=128m"));
+            NokvProgram importer = NokvProgram.importer();
             String address = String.valueOf(server.addresses().get("grpc"));
             long start = System.nanoTime();
             Process follower = importer.start("import", tree.toString(), "--follow", "--addr", address);

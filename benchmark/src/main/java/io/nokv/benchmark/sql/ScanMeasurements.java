@@ -27,8 +27,7 @@ import java.util.TreeSet;
  * @param tree a tree of {@code directories} with {@code filesEach} files
  */
 record ScanMeasurements(Path work, Path tree, int directories, int filesEach, int rounds) {
-    /** The launcher's options for an import. */
-    private static final NokvProgram CLASSES = NokvProgram.tool(List.of("-XX:MaxNewSize=128m"));
+    private static final NokvProgram CLASSES = NokvProgram.importer();
 
     private record Run(double seconds, String output) {}
 

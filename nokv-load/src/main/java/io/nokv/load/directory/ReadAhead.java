@@ -1,5 +1,7 @@
 package io.nokv.load.directory;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.Tasks;
 import java.util.Arrays;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a read
  */
 final class ReadAhead<R extends ReadAhead.Result> implements AutoCloseable {
-    private static final long BUDGET_BYTES = 16 << 20;
+    /** More would not keep the threads busier, but results that wait long survive garbage collections, which copy them. */
+    private static final long BUDGET_BYTES = 4 << 20;
     /**
      * Results that are needed much later can fill the budget before a large subtree in front of them is discovered. The reads right in front of the
      * consumer may then go on up to this multiple of the budget.
@@ -31,18 +34,20 @@ final class ReadAhead<R extends ReadAhead.Result> implements AutoCloseable {
         long bytes();
     }
 
+    private record Task<T>(Function<Posix, T> work, CompletableFuture<T> result) {}
+
     /** A read that the consumer must {@link #take}, in the order of the positions. */
     final class Read implements Comparable<Read> {
         private final byte[] position;
         private final boolean isBelow;
-        private final Function<Posix, R> work;
-        private final CompletableFuture<R> result = new CompletableFuture<>();
+        /** Null once the read is taken. The result of a directory refers to the reads below it, and would otherwise retain its whole subtree. */
+        private @Nullable Task<R> task;
 
         /** @param isBelow whether the read comes after the other one with the same path as its position */
         Read(byte[] position, boolean isBelow, Function<Posix, R> work) {
             this.position = position;
             this.isBelow = isBelow;
-            this.work = work;
+            this.task = new Task<>(work, new CompletableFuture<>());
         }
 
         /** Compares in depth-first order, in which a slash precedes every other byte. */
@@ -83,14 +88,16 @@ final class ReadAhead<R extends ReadAhead.Result> implements AutoCloseable {
 
     /** Returns the result of a read, or rethrows its failure. {@code own} belongs to the consumer's thread. */
     R take(Read read, Posix own) {
+        Task<R> task = requireNonNull(read.task);
         boolean isWaiting;
         synchronized (this) {
             isWaiting = waiting.remove(read);
         }
+        R result = isWaiting ? task.work.apply(own) : Tasks.await(task.result);
+        read.task = null;
         if (isWaiting) {
-            return read.work.apply(own);
+            return result;
         }
-        R result = Tasks.await(read.result);
         synchronized (this) {
             started.remove(read);
             bytes -= result.bytes();
@@ -113,14 +120,15 @@ final class ReadAhead<R extends ReadAhead.Result> implements AutoCloseable {
 
     private void work(Read first, Posix posix) {
         for (Read read = first; read != null;) {
+            Task<R> task = requireNonNull(read.task);
             try {
-                R result = read.work.apply(posix);
+                R result = task.work.apply(posix);
                 synchronized (this) {
                     bytes += result.bytes();
                 }
-                read.result.complete(result);
+                task.result.complete(result);
             } catch (RuntimeException | Error e) {
-                read.result.completeExceptionally(e);
+                task.result.completeExceptionally(e);
             }
             synchronized (this) {
                 read = next();

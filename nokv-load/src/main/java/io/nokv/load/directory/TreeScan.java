@@ -137,7 +137,10 @@ final class TreeScan implements AutoCloseable {
                 List<byte[]> some = List.copyOf(names.subList(from, Math.min(names.size(), from + NAMES_PER_READ)));
                 rest.add(
                         reads.new Read(TreePaths.join(path, some.getFirst()), false, other -> read(other, path, some)));
-                bytes += path.length + some.stream().mapToLong(name -> Posix.NAME_OVERHEAD_BYTES + name.length).sum();
+                bytes += path.length;
+                for (byte[] name : some) {
+                    bytes += Posix.NAME_OVERHEAD_BYTES + name.length;
+                }
             }
             reads.add(rest);
             Part first = read(directory, path, names.subList(0, Math.min(names.size(), NAMES_PER_READ)));

@@ -41,13 +41,14 @@ public final class Posix implements AutoCloseable {
     private static final int DIRENT_TYPE_OFFSET = 18;
     private static final int DIRENT_NAME_OFFSET = 19;
     private static final int DT_DIRECTORY = 4;
-    private static final ValueLayout.OfShort RECORD_LENGTH = ValueLayout.JAVA_SHORT;
+    private static final int DIRENT_LENGTH_OFFSET = 16;
+    private static final int STATX_BYTES = 256;
 
     /** The longest value of an extended attribute, and list of names, that Linux has. */
     private static final int XATTR_BYTES = 64 << 10;
 
     /** What one read of a directory may bring. */
-    private static final int ENTRIES_BYTES = 64 << 10;
+    private static final int ENTRIES_BYTES = 32 << 10;
 
     /** O_DIRECTORY and O_NOFOLLOW differ between architectures; O_NOATIME does not. */
     private static final boolean ARM = System.getProperty("os.arch").equals("aarch64");
@@ -60,7 +61,10 @@ public final class Posix implements AutoCloseable {
     private final MemorySegment path = arena.allocate(MAX_PATH_BYTES);
     private final MemorySegment target = arena.allocate(MAX_TARGET_BYTES);
     private final MemorySegment entries = arena.allocate(ENTRIES_BYTES, 8);
-    private final MemorySegment status = arena.allocate(256, 8);
+    private final MemorySegment status = arena.allocate(STATX_BYTES, 8);
+    /** Copies of {@link #status} and {@link #entries}. An access to a segment costs far more than one to an array until the JIT compiler has optimized it. */
+    private final long[] statusWords = new long[STATX_BYTES / Long.BYTES];
+    private final byte[] entryBytes = new byte[ENTRIES_BYTES];
 
     /** Made when somebody asks for extended attributes. */
     private MemorySegment xattrNames;
@@ -145,12 +149,13 @@ public final class Posix implements AutoCloseable {
                 if (filled == 0) {
                     return;
                 }
-                for (long at = 0; at < filled; at += Short.toUnsignedInt(entries.get(RECORD_LENGTH, at + 16))) {
+                MemorySegment.copy(entries, ValueLayout.JAVA_BYTE, 0, entryBytes, 0, (int) filled);
+                for (int at = 0; at < filled; at += recordLength(at)) {
                     byte[] found = nameAt(at + DIRENT_NAME_OFFSET);
                     boolean self = found.length == 1 && found[0] == '.';
                     boolean parent = found.length == 2 && found[0] == '.' && found[1] == '.';
                     if (!self && !parent
-                            && !sink.take(found, entries.get(ValueLayout.JAVA_BYTE, at + DIRENT_TYPE_OFFSET))) {
+                            && !sink.take(found, entryBytes[at + DIRENT_TYPE_OFFSET])) {
                         return;
                     }
                 }
@@ -170,14 +175,17 @@ public final class Posix implements AutoCloseable {
             }
         }
 
-        private byte[] nameAt(long offset) {
-            int length = 0;
-            while (entries.get(ValueLayout.JAVA_BYTE, offset + length) != 0) {
-                length++;
+        private int recordLength(int at) {
+            return (entryBytes[at + DIRENT_LENGTH_OFFSET] & 0xFF)
+                    | (entryBytes[at + DIRENT_LENGTH_OFFSET + 1] & 0xFF) << Byte.SIZE;
+        }
+
+        private byte[] nameAt(int offset) {
+            int end = offset;
+            while (entryBytes[end] != 0) {
+                end++;
             }
-            byte[] found = new byte[length];
-            MemorySegment.copy(entries, ValueLayout.JAVA_BYTE, offset, found, 0, length);
-            return found;
+            return Arrays.copyOfRange(entryBytes, offset, end);
         }
 
         /** Of an entry of this directory; a symlink is not followed. */
@@ -311,19 +319,20 @@ public final class Posix implements AutoCloseable {
         } catch (Throwable e) {
             throw rethrow(e);
         }
-        int mode = Short.toUnsignedInt(status.get(ValueLayout.JAVA_SHORT, 28));
+        MemorySegment.copy(status, ValueLayout.JAVA_LONG, 0, statusWords, 0, statusWords.length);
+        int mode = number(28) & 0xFFFF;
         FileType type = FileStatus.typeOf(mode);
         if (type == null) {
             throw failure("statx", joined(within, file), PosixException.EINVAL);
         }
         boolean device = type == FileType.CHAR_DEVICE || type == FileType.BLOCK_DEVICE;
         return new FileStatus(type, mode & 07777, number(20), number(24), Integer.toUnsignedLong(number(16)),
-                status.get(ValueLayout.JAVA_LONG, 40), FileStatus.deviceNumber(number(136), number(140)),
-                status.get(ValueLayout.JAVA_LONG, 32),
+                word(40), FileStatus.deviceNumber(number(136), number(140)),
+                word(32),
                 device ? FileStatus.deviceNumber(number(128), number(132)) : 0, time(64), time(112), time(96),
-                (number(0) & STATX_BLOCKS) == 0 ? -1 : status.get(ValueLayout.JAVA_LONG, 48) * BLOCK_BYTES,
+                (number(0) & STATX_BLOCKS) == 0 ? -1 : word(48) * BLOCK_BYTES,
                 (number(0) & STATX_BTIME) == 0 ? 0 : time(80),
-                (status.get(ValueLayout.JAVA_LONG, 8) & STATX_ATTR_MOUNT_ROOT) != 0);
+                (word(8) & STATX_ATTR_MOUNT_ROOT) != 0);
     }
 
     private void closeDescriptor(int descriptor) {
@@ -334,12 +343,17 @@ public final class Posix implements AutoCloseable {
         }
     }
 
-    private int number(long offset) {
-        return status.get(ValueLayout.JAVA_INT, offset);
+    private long word(int offset) {
+        return statusWords[offset / Long.BYTES];
     }
 
-    private long time(long offset) {
-        return FileStatus.nanoseconds(status.get(ValueLayout.JAVA_LONG, offset), number(offset + 8));
+    /** Both supported architectures are little-endian. */
+    private int number(int offset) {
+        return (int) (word(offset) >>> (offset % Long.BYTES * Byte.SIZE));
+    }
+
+    private long time(int offset) {
+        return FileStatus.nanoseconds(word(offset), number(offset + 8));
     }
 
     private void put(byte[] name) {

@@ -139,6 +139,14 @@ public final class PathEntry {
                 get(EntryField.SOURCE_BIRTH, has(EntryField.SOURCE_INODE) ? 0 : old.birthNs()));
     }
 
+    /** Returns whether the entry gives all of these facts. */
+    boolean hasFacts(SourceFacts facts) {
+        return get(EntryField.ALLOCATED_BYTES, SourceFacts.UNKNOWN) == facts.allocatedBytes()
+                && get(EntryField.SOURCE_INODE, 0) == facts.inode()
+                && get(EntryField.SOURCE_BIRTH, 0) == facts.birthNs() && ownerName.equals(facts.ownerName())
+                && groupName.equals(facts.groupName());
+    }
+
     /** Returns whether the entry has the inode number and the birth time that are stored. */
     boolean isSameFileAs(Attributes stored) {
         SourceFacts known = stored.facts();

@@ -28,6 +28,9 @@ final class Refreshes {
         long atimeNs = entry.get(EntryField.ATIME, stored.atimeNs());
         // As doubles, the difference cannot overflow.
         boolean isStale = Math.abs((double) atimeNs - (double) stored.atimeNs()) > ATIME_TOLERANCE_NANOS;
+        if (!isStale && entry.hasFacts(stored.facts())) {
+            return;
+        }
         SourceFacts facts = entry.factsOver(stored);
         boolean hasNewFacts = !facts.equals(stored.facts());
         if (isStale || hasNewFacts) {

@@ -169,14 +169,29 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
             // Lookups need only the permission to search a directory.
             return lookUp(directory, names);
         }
-        Map<FileName, @Nullable Entry> found = HashMap.newHashMap(names.size());
-        page.entries().forEach(entry -> found.put(entry.name(), entry));
+        List<Entry> listed = page.entries();
         FileName last = page.next();
-        List<FileName> uncovered = names.stream()
-                .filter(name -> name.compareTo(first) <= 0 || (last != null && name.compareTo(last) > 0)).toList();
-        Iterator<FileName> next = uncovered.iterator();
-        lookUp(directory, uncovered).forEach(entry -> found.put(next.next(), entry));
-        return names.stream().<@Nullable Entry>map(found::get).toList();
+        List<@Nullable Entry> found = new ArrayList<>(names.size());
+        List<Integer> uncovered = new ArrayList<>();
+        int at = 0;
+        FileName highest = first;
+        for (FileName name : names) {
+            // A name that is out of order is looked up too.
+            boolean isCovered = name.compareTo(highest) > 0 && (last == null || name.compareTo(last) <= 0);
+            int order = 1;
+            while (isCovered && at < listed.size() && (order = listed.get(at).name().compareTo(name)) < 0) {
+                at++;
+            }
+            if (isCovered) {
+                highest = name;
+            } else {
+                uncovered.add(found.size());
+            }
+            found.add(order == 0 ? listed.get(at++) : null);
+        }
+        Iterator<Integer> next = uncovered.iterator();
+        lookUp(directory, uncovered.stream().map(names::get).toList()).forEach(entry -> found.set(next.next(), entry));
+        return found;
     }
 
     List<@Nullable Entry> lookUp(long directory, List<FileName> names) {

@@ -15,6 +15,8 @@ import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -120,6 +122,26 @@ class ParallelScanTest {
             for (int taken = 0; taken < reads.size(); taken++) {
                 assertTrue(finished.get() - taken <= 20 + THREADS, "results ahead: " + (finished.get() - taken));
                 ahead.take(reads.get(taken), posix);
+            }
+        }
+    }
+
+    /** A scan holds the reads of a directory until it leaves that directory. */
+    @Test
+    void aReadThatWasTakenDoesNotRetainItsResult() {
+        try (Posix posix = Posix.open();
+                ScanThreads threads = new ScanThreads(THREADS, Posix::open);
+                ReadAhead<Weighed> ahead = new ReadAhead<>(threads)) {
+            ReadAhead<Weighed>.Read read = ahead.new Read(new byte[0], false, _ -> new Weighed(1));
+            ahead.add(List.of(read));
+            WeakReference<Weighed> result = new WeakReference<>(ahead.take(read, posix));
+            try {
+                Await.until("the result is collected", () -> {
+                    System.gc();
+                    return result.get() == null;
+                });
+            } finally {
+                Reference.reachabilityFence(read);
             }
         }
     }

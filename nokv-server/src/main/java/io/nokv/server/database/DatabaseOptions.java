@@ -30,6 +30,7 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
     static final PrefixRule DIRECTORIES = new PrefixRule(5, 2, true);
 
     private static final long LOOKING_SEGMENT_BYTES = 1 << 20;
+    private static final long ONE_PASS_CACHE_BYTES = 16 << 20;
 
     /** Creates options with the default space for temporary files. */
     public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount) {
@@ -89,6 +90,13 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
 
     DatabaseOptions withTrashMillis(long millis) {
         return new DatabaseOptions(engine, transactions, millis, mount, tempFileBytes, columnFileBytes);
+    }
+
+    /** Returns options for a command that reads each block about once, so that the default block cache would only take memory. */
+    public DatabaseOptions forOnePass() {
+        return engine.blockCacheBytes() == EngineOptions.defaults().blockCacheBytes()
+                ? withEngine(engine.withBlockCacheBytes(ONE_PASS_CACHE_BYTES))
+                : this;
     }
 
     /** Returns options with which nothing is deleted from the trash. */

@@ -123,6 +123,14 @@ public class ConfigArguments {
         return open(Database::open);
     }
 
+    /** Opens the database with {@linkplain DatabaseOptions#forOnePass a small cache}. */
+    final Database openForOnePass(boolean mustExist) {
+        if (mustExist && !isElsewhere()) {
+            requireDatabase();
+        }
+        return open(Database::open, DatabaseOptions.of(config()).forOnePass());
+    }
+
     /** Verifies the checksums of the data directory. The report is empty if the rows are in PostgreSQL. */
     public final ScrubReport scrub() {
         if (isElsewhere()) {

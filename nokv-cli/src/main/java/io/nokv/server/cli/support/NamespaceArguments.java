@@ -39,6 +39,12 @@ public final class NamespaceArguments extends ConfigArguments {
         return address() == null ? embedded(openOrCreateDatabase()) : remote();
     }
 
+    /** Opens the namespace for an import, and keeps the memory of the process low. Only a dry run needs an existing database. */
+    public OpenNamespace openForImport(boolean isDryRun) {
+        OldGenerationCollector.startIfEnabled();
+        return address() == null ? embedded(openForOnePass(isDryRun)) : remote();
+    }
+
     public OpenNamespace openExisting() {
         return address() == null ? embedded(openExistingDatabase()) : remote();
     }

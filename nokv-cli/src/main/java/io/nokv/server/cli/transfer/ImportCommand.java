@@ -124,7 +124,7 @@ public final class ImportCommand implements Callable<Integer> {
         boolean dryRun = write.dryRun;
         boolean embedded = where.address() == null;
         requireDirectory(source);
-        try (OpenNamespace open = dryRun ? where.openExisting() : where.openOrCreate()) {
+        try (OpenNamespace open = where.openForImport(dryRun)) {
             ImportOptions options = new ImportOptions(NativePath.bytes(
                     (locations || follow.follow) && !source.startsWith("/")
                             ? System.getProperty("user.dir") + "/" + source
@@ -162,7 +162,7 @@ public final class ImportCommand implements Callable<Integer> {
                     "-x, -X and --exclude can be used only with a directory, not with a bucket");
         }
         S3Address bucket = S3Address.parse(source);
-        try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate(); S3Arguments _ = s3) {
+        try (OpenNamespace open = where.openForImport(write.dryRun); S3Arguments _ = s3) {
             String into = mount == null ? where.config().mount() : mount;
             ObjectEntries objects = new ObjectEntries(s3.connection(terminal).listing(), bucket, metadata, tags,
                     Objects.requireNonNullElse(scanThreads, ObjectEntries.DEFAULT_LIST_REQUESTS),
