@@ -34,6 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Clusters with nodes of an earlier release. While such a node or gateway runs, the cluster stores nothing that it would misread. */
 @Tag(Tier.CLUSTER)
 class MixedClusterTest {
+    /** Each writes a kind of row that format 5 has added. */
+    private static final List<String> TABLE_STATEMENTS = List.of("CREATE TABLE t AS SELECT 1 AS n",
+            "SELECT * FROM SET_TABLE_LIMIT('default', 1000)", "GRANT CREATE ON MOUNT \"default\" TO PUBLIC");
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
     private static final SourceChange CLAIM = new SourceChange.Claim("s3://b/", "none", "f", 3_000);
@@ -59,13 +62,9 @@ class MixedClusterTest {
                 .getMessage();
         assertTrue(message.matches(".*requires release 0.4.0 or later on every node, but " + who + " \\d+ .*"),
                 message);
-        try (Connection connection = DriverManager
-                .getConnection("jdbc:nokv://127.0.0.1:" + cluster.jdbcPorts().getFirst() + "/" + MOUNT);
-                Statement statement = connection.createStatement()) {
-            message = assertThrows(SQLException.class,
-                    () -> statement.execute("INSERT INTO journals (mount) VALUES ('default')")).getMessage();
-            assertTrue(message.contains("requires release 0.4.0"), message);
-        }
+        message = assertThrows(SQLException.class,
+                () -> execute(cluster, "INSERT INTO journals (mount) VALUES ('default')")).getMessage();
+        assertTrue(message.contains("requires release 0.4.0"), message);
     }
 
     @Test
@@ -160,6 +159,10 @@ class MixedClusterTest {
         for (int node = 1; node < StormCluster.NODES; node++) {
             String message = assertThrows(NamespaceException.class, () -> fix(upgraded, directory)).getMessage();
             assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
+            for (String text : TABLE_STATEMENTS) {
+                message = assertThrows(SQLException.class, () -> execute(cluster, text)).getMessage();
+                assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
+            }
             if (release.version().equals("0.4.0")) {
                 assertNotEquals(0,
                         upgraded.sources().change(MOUNT, mkdir(upgraded, "followed" + node), CLAIM).lease().token());
@@ -174,6 +177,17 @@ class MixedClusterTest {
                 return false;
             }
         });
+        for (String text : TABLE_STATEMENTS) {
+            execute(cluster, text);
+        }
+    }
+
+    private static void execute(StormCluster cluster, String text) throws SQLException {
+        try (Connection connection = DriverManager
+                .getConnection("jdbc:nokv://127.0.0.1:" + cluster.jdbcPorts().getFirst() + "/" + MOUNT);
+                Statement statement = connection.createStatement()) {
+            statement.execute(text);
+        }
     }
 
     private static SnapshotInfo fix(Namespace namespace, long directory) {
