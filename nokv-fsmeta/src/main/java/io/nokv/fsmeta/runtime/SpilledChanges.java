@@ -3,11 +3,14 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.error.Invariant;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.spill.SpillMap;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.runtime.WriteBuffer.Change;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +24,12 @@ final class SpilledChanges implements AutoCloseable {
     private static final int HAS_VALUE = 2;
     private static final int MUST_BE_ABSENT = 4;
     private static final int CHECKED = 8;
+    /** The map keeps an index entry in memory for each run of this size, instead of one for each of its small pages. */
+    private static final int UNDO_RUN_BYTES = 64 << 10;
     private static final List<CounterRecord.Change> DELTA_KINDS = List.of(CounterRecord.Change.values());
 
     private final SpillMap changes;
-    /** By the number of the write: its key, and the change that the key had before. */
+    /** Runs of consecutive undo records, by the number of their first write. A record is a key, and the change that the key had before. */
     private final SpillMap undo;
     /** Null until a file has failed. The maps are then in an unknown state. */
     private @Nullable NokvException failure;
@@ -84,12 +89,16 @@ final class SpilledChanges implements AutoCloseable {
                 out.reset();
                 changes.put(key, encode(change, out).toBytes());
             });
-            for (int i = 0; i < records.size(); i++) {
+            ByteWriter run = new ByteWriter();
+            for (int i = 0, first = 0; i < records.size(); i++) {
                 WriteBuffer.Undo record = records.get(i);
                 out.reset();
-                out.bytes(record.key());
-                undo.put(undoKey(firstWrite + i),
-                        (record.before() == null ? out : encode(record.before(), out)).toBytes());
+                run.bytes(record.key()).bytes((record.before() == null ? out : encode(record.before(), out)).toBytes());
+                if (run.size() >= UNDO_RUN_BYTES || i == records.size() - 1) {
+                    undo.put(undoKey(firstWrite + first), run.toBytes());
+                    run.reset();
+                    first = i + 1;
+                }
             }
         } catch (NokvException e) {
             throw failed(e);
@@ -103,20 +112,46 @@ final class SpilledChanges implements AutoCloseable {
     int undo(int from, int to) {
         int removed = 0;
         try {
-            for (int write = to - 1; write >= from && failure == null; write--) {
-                ByteReader record = new ByteReader(
-                        Objects.requireNonNull(undo.get(undoKey(write)), "the mark was released"));
-                undo.remove(undoKey(write));
-                byte[] key = record.bytes();
-                if (record.remaining() == 0) {
-                    changes.remove(key);
-                    removed++;
-                } else {
-                    changes.put(key, record.rest());
+            for (int end = to; end > from && failure == null;) {
+                Map.Entry<byte[], byte[]> run = Objects.requireNonNull(undo.previous(undoKey(end)),
+                        "the mark was released");
+                int first = ByteBuffer.wrap(run.getKey()).getInt();
+                ByteReader in = new ByteReader(run.getValue());
+                for (int write = first; write < from; write++) {
+                    in.bytes();
+                    in.bytes();
                 }
+                int keptBytes = run.getValue().length - in.remaining();
+                int start = Math.max(first, from);
+                removed += undoRecords(in, end - start);
+                if (keptBytes == 0) {
+                    undo.remove(run.getKey());
+                } else {
+                    undo.put(run.getKey(), Arrays.copyOf(run.getValue(), keptBytes));
+                }
+                end = start;
             }
         } catch (NokvException e) {
             failure = e;
+        }
+        return removed;
+    }
+
+    /** Applies the remaining records of a run, the last first. Returns how many keys have no change any more. */
+    private int undoRecords(ByteReader run, int expected) {
+        List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
+        while (run.remaining() > 0) {
+            records.add(Map.entry(run.bytes(), run.bytes()));
+        }
+        Invariant.check(records.size() == expected, "the mark was not released");
+        int removed = 0;
+        for (Map.Entry<byte[], byte[]> record : records.reversed()) {
+            if (record.getValue().length == 0) {
+                changes.remove(record.getKey());
+                removed++;
+            } else {
+                changes.put(record.getKey(), record.getValue());
+            }
         }
         return removed;
     }

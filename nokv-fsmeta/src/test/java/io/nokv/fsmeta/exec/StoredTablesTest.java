@@ -311,6 +311,28 @@ class StoredTablesTest {
     }
 
     @Test
+    void aSpilledTransactionRollsBackToAnySavepoint() {
+        fs = NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 4_000));
+        t = commit(tables -> create(tables, "t"));
+        try (NamespaceTxn txn = fs.namespace().begin()) {
+            TableWriter tables = txn.tables(MOUNT);
+            List<Integer> marks = new ArrayList<>();
+            for (int i = 1_000; i < 4_000; i++) {
+                if (i % 250 == 7) {
+                    marks.add(txn.mark());
+                }
+                insert(tables, t, "k".repeat(200) + i, "v" + i);
+            }
+            for (int kept : List.of(11, 7, 6, 1)) {
+                txn.rollbackTo(marks.get(kept));
+                assertEquals(7 + 250 * kept, tables.size(t).rows());
+            }
+            txn.commit();
+        }
+        assertEquals(257, rows("t", 0).split(" ", -1).length);
+    }
+
+    @Test
     void aPurgeDeletesTheTablesOfARetiredMount() {
         open(Deployment.SINGLE_SERVER);
         run(tables -> insert(tables, t, "a", "1"));

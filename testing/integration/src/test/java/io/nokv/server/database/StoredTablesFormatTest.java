@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.fsck.Finding;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.cli.LocalServer;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,7 +96,7 @@ class StoredTablesFormatTest {
                     "SELECT old || ' ' || note FROM boxes FOR VERSION AS OF 'early', dropped FOR VERSION AS OF 'early'"));
             assertFails("42501", server, "default", "ada", "SELECT * FROM SET_TABLE_LIMIT('default', 0)");
             sql(server, "default", "root", "SELECT * FROM SET_TABLE_LIMIT('default', 1000)");
-            assertFails("53400", server, "default", "ada", "INSERT INTO own VALUES (1)");
+            assertFails("NSDQT", server, "default", "ada", "INSERT INTO own VALUES (1)");
             sql(server, "default", "ada", "TRUNCATE runs");
             sql(server, "default", "ada", "INSERT INTO own VALUES (1)");
         }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.Closer;
-import io.nokv.kv.postgres.InstalledPostgres;
+import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.testing.Await;
 import io.nokv.testing.HeldPorts;
