@@ -23,6 +23,7 @@ import io.nokv.lsm.Range;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.engine.NokvSqlEngine;
+import io.nokv.sql.table.StoredTableCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
         this.namespace = namespace;
         this.served = served;
         this.sql = sql;
+        namespace.checkTablesWith(new StoredTableCodec());
     }
 
     /**
@@ -99,7 +101,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     /** Checks every invariant of every mount at the present version; {@code findings} hears of each as it is found. */
     public FsckReport check(Consumer<Finding> findings) {
-        return Fsck.check(transactions, transactions.latest(), findings);
+        return Fsck.check(transactions, new StoredTableCodec(), transactions.latest(), findings);
     }
 
     /** Releases the blobs that nothing keeps any more, and waits for that. */

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.sql.table.StoredTableCodec;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ public final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoClos
         NamespaceExecutor executor = NamespaceExecutor.start(runner, ports, options);
         boolean kept = false;
         try {
+            executor.checkTablesWith(new StoredTableCodec());
             prepare.accept(executor);
             kept = opened.complete(executor);
         } finally {

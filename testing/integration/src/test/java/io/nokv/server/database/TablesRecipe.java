@@ -20,7 +20,7 @@ final class TablesRecipe {
                     + " old integer, score double precision CHECK (score <= 1), name text UNIQUE)",
             "CREATE INDEX boxes_path ON boxes (path)",
             "INSERT INTO boxes (path, old, score, name) VALUES ('/images/1.jpg', 7, 0.5, 'cat')",
-            "CREATE TABLE dropped AS SELECT 'gone' AS note", "SELECT * FROM SNAPSHOT_SUBTREE('/images', 'early')",
+            "CREATE TABLE dropped AS SELECT 'gone' AS note", "SELECT * FROM SNAPSHOT_SUBTREE('/images', label => 'early')",
             "DROP TABLE dropped", "ALTER TABLE boxes DROP COLUMN old",
             "ALTER TABLE boxes ADD COLUMN kind text NOT NULL DEFAULT 'animal'",
             "INSERT INTO boxes (path, kind) VALUES ('/images/1.jpg', 'tree')", "GRANT SELECT ON boxes TO ada",

@@ -219,7 +219,7 @@ class TableWorkersTest {
                 fault.inject(round);
                 if (round == 0) {
                     addFiles(workers, "before-the-snapshot");
-                    snapshot = sql("SELECT read_version FROM SNAPSHOT_SUBTREE('/in', 'midway')").getFirst();
+                    snapshot = sql("SELECT read_version FROM SNAPSHOT_SUBTREE('/in', label => 'midway')").getFirst();
                     addFiles(workers, "before-the-backup");
                     Await.value("a backup", () -> CapturedRun.of("backup", backups, "--addr", grpc),
                             run -> run.code() == 0);
