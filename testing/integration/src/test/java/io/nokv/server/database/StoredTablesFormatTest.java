@@ -45,7 +45,7 @@ class StoredTablesFormatTest {
     private static List<String> sql(LocalServer server, String mount, String user, String text) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection connection = DriverManager.getConnection(
-                "jdbc:nokv://" + server.jdbcAddress() + "/" + mount, user, TablesRecipe.PASSWORD);
+                "jdbc:nokv://" + server.jdbcAddress() + "/" + mount, user, user.isEmpty() ? "" : TablesRecipe.PASSWORD);
                 Statement statement = connection.createStatement()) {
             for (ResultSet result = statement.execute(text) ? statement.getResultSet() : null; result != null
                     && result.next();) {
