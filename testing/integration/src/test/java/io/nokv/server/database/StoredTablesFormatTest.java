@@ -126,7 +126,8 @@ class StoredTablesFormatTest {
         String backups = directory.resolve("backups").toString();
         CapturedRun.of("backup", backups, "--data", data.toString()).expect(0);
         CapturedRun restore = CapturedRun
-                .of("restore", backups, "--mount", "default", "--to-mount", "copy", "--data", data.toString()).expect(0);
+                .of("restore", backups, "--mount", "default", "--to-mount", "copy", "--data", data.toString())
+                .expect(0);
         assertTrue(restore.out().contains("restored 3 tables in mount copy"), restore.out());
         assertTrue(restore.err().contains("the restored files have new inode numbers"), restore.err());
         try (LocalServer server = LocalServer.start(data)) {

@@ -62,7 +62,8 @@ final class AnnotatingWorkers implements AutoCloseable {
 
     private static boolean annotate(Statement statement) throws SQLException {
         List<String[]> claimed = new ArrayList<>();
-        try (ResultSet rows = statement.executeQuery("SELECT id, operation, inode FROM CLAIM_CHANGES('annotating', 3)")) {
+        try (ResultSet rows = statement
+                .executeQuery("SELECT id, operation, inode FROM CLAIM_CHANGES('annotating', 3)")) {
             while (rows.next()) {
                 claimed.add(new String[]{rows.getString(1), rows.getString(2), rows.getString(3)});
             }
