@@ -8,6 +8,7 @@ import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class StoredBlobs {
     public static void forEachPage(TxnRunner runner, long mount, Consumer<List<BlobId>> next) {
         byte[] from = Keys.mountPrefix(mount);
         byte[] end = Bytes.prefixEnd(from);
+        byte[] tables = TableKeys.dataPrefix(mount);
         for (int read = PAGE_ROWS; read == PAGE_ROWS;) {
             List<BlobId> blobs = new ArrayList<>();
             try (View.Rows rows = runner.latest().scan(from, end, false)) {
@@ -42,6 +44,9 @@ public final class StoredBlobs {
                 }
             }
             next.accept(blobs);
+            if (Bytes.startsWith(from, tables)) {
+                from = Bytes.prefixEnd(tables);
+            }
         }
     }
 }

@@ -125,10 +125,10 @@ public final class TouchedInodes {
 
     /** Takes the inodes whose rows have changed anywhere in the mount; false when the store cannot tell. */
     private boolean readRows(TxnRunner runner) {
-        byte[] mount = Keys.mountPrefix(later.reads.mount);
-        try (CommitLog.ChangedKeys keys = runner.commitLog().changedKeys(mount, Bytes.prefixEnd(mount),
-                earlier.version(),
-                later.version())) {
+        long mount = later.reads.mount;
+        // Group 0 has no inodes, but may have large tables.
+        try (CommitLog.ChangedKeys keys = runner.commitLog().changedKeys(Keys.groupPrefix(mount, Inodes.ROOT_GROUP),
+                Bytes.prefixEnd(Keys.mountPrefix(mount)), earlier.version(), later.version())) {
             List<EntryKey> dentries = new ArrayList<>();
             for (byte[] key = keys == null ? null : keys.next(); key != null; key = keys.next()) {
                 progress.accept(0);

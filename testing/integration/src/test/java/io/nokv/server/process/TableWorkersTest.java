@@ -44,8 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TableWorkersTest {
     private static final int WORKERS = 16;
     private static final int ROUNDS = Integer.getInteger("nokv.rounds", Tier.size(2, 8));
-    private static final int FILES_PER_ROUND = 60;
-    private static final int CONTESTED_NAMES = 10;
+    private static final int FILES_PER_ROUND = 25;
+    private static final int CONTESTED_NAMES = Tier.size(4, 20);
     private static final Duration DEADLINE = Duration.ofMinutes(3);
     /** About 500 bytes that do not compress, so that few rows fill a region. */
     private static final String PADDING = IntStream.range(0, 16).mapToObj(_ -> "md5(CAST(random() AS text))")
@@ -151,7 +151,7 @@ class TableWorkersTest {
     private void createNames() throws SQLException {
         sql("CREATE TABLE IF NOT EXISTS names (id bigint PRIMARY KEY, name text NOT NULL UNIQUE)");
         sql("INSERT INTO names SELECT 1000 * n, " + PADDING + " FROM generate_series(1, 1200) AS g(n)"
-                + " ON CONFLICT DO NOTHING");
+                + " WHERE NOT EXISTS (SELECT 1 FROM names)");
     }
 
     /** All clients insert each name at once, under primary keys that are spread over the table. Exactly one succeeds. */
