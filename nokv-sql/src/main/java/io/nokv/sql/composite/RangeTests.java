@@ -64,7 +64,7 @@ public final class RangeTests {
         }
         List<SqlNode> arguments = bounds((SqlCall) range);
         arguments.addAll(overlap ? bounds((SqlCall) other) : List.of(other));
-        return Trees.call(type + (overlap ? " &&" : " @>"), call.getParserPosition(), arguments);
+        return Trees.call("nokv_" + type + (overlap ? " &&" : " @>"), call.getParserPosition(), arguments);
     }
 
     private static List<SqlNode> bounds(SqlCall range) {
@@ -84,11 +84,11 @@ public final class RangeTests {
                     ? Column.Type.TIMESTAMP
                     : element;
             Column.Type text = Column.Type.VARCHAR;
-            add(table, name + " @>", List.of(type, type, text, type), v -> {
+            add(table, "nokv_" + name + " @>", List.of(type, type, text, type), v -> {
                 Range range = range(type, v, 0);
                 return v[3] == null ? null : range.overlaps(new Range(v[3], true, v[3], true));
             });
-            add(table, name + " &&", List.of(type, type, text, type, type, text),
+            add(table, "nokv_" + name + " &&", List.of(type, type, text, type, type, text),
                     v -> range(type, v, 0).overlaps(range(type, v, 3)));
         });
     }
