@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,6 +25,8 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     enum Row {
         PYTHON, FUSE, DRAFT, MERGE
     }
+
+    private static final int MEDIAN_ROUNDS = 3;
 
     @Option(names = "--rows", split = ",", description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
     private List<Row> rows = List.of(Row.values());
@@ -40,14 +43,17 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     @Option(names = "--concurrency", description = "Files that each system reads at once (default: ${DEFAULT-VALUE}).")
     private int concurrency = 64;
 
+    @Option(names = "--read-seconds", description = "The time limit of an epoch's reads, after which the rest is extrapolated (default: ${DEFAULT-VALUE}).")
+    private int readSeconds = 60;
+
     @Option(names = "--tree-files", description = "Files of the tree that gets a draft (default: ${DEFAULT-VALUE}).")
     private int treeFiles = 1_000_000;
 
     @Option(names = "--changes", description = "Changes in each merge (default: ${DEFAULT-VALUE}).")
     private int changes = 1_000;
 
-    @Option(names = "--merges", description = "Rounds of changes, whose median is reported (default: ${DEFAULT-VALUE}).")
-    private int merges = 3;
+    @Option(names = "--merges", description = "Rounds of changes. The medians of the first three and of the last three are reported (default: ${DEFAULT-VALUE}).")
+    private int merges = 15;
 
     @Option(names = "--source-tree", description = "Has the Python package, and the tools of build-tools/install-test-clients (default: that of the launcher).")
     private Path sourceTree = Path.of(System.getProperty("nokv.launcher", "nokv")).toAbsolutePath().resolveSibling("");
@@ -56,9 +62,9 @@ public final class DatasetsBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (files < 1 || fileBytes < 1 || concurrency < 1 || latencyMillis < 0) {
+        if (files < 1 || fileBytes < 1 || concurrency < 1 || readSeconds < 1 || latencyMillis < 0) {
             throw new IllegalArgumentException(
-                    "--files, --file-bytes and --concurrency must be positive, and --latency-millis must not be negative");
+                    "--files, --file-bytes, --concurrency and --read-seconds must be positive, and --latency-millis must not be negative");
         }
         if (changes < 1 || merges < 1 || treeFiles < (rows.contains(Row.MERGE) ? (long) changes * merges : 1)) {
             throw new IllegalArgumentException(
@@ -84,7 +90,7 @@ public final class DatasetsBenchmark implements Callable<Integer> {
                 ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx1g")),
                         directory.resolve("epochs"))) {
             Epochs epochs = new Epochs(samples, store, Objects.requireNonNull(server.addresses().get("grpc")),
-                    concurrency, directory);
+                    concurrency, Duration.ofSeconds(readSeconds), directory);
             epochs.createSnapshot();
             store.warmUp(files / 10);
             String epoch = String.format(Locale.ROOT, "An epoch over %,d files of a snapshot", files);
@@ -108,32 +114,43 @@ public final class DatasetsBenchmark implements Callable<Integer> {
         try (ServerProcess server = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), data);
                 NamespaceClient client = NamespaceClient.connect(Objects.requireNonNull(server.addresses().get("grpc")),
                         1)) {
+            Duration before = server.cpuTime();
             double draft = tree.createDraft(client);
-            System.out.printf(Locale.ROOT, "nokv load: %.2f s, draft: %.2f s%n", load, draft);
+            System.out.printf(Locale.ROOT, "nokv load: %.2f s, draft: %.2f s with %.2f s of the server's CPU time%n",
+                    load, draft, server.cpuTime().minus(before).toMillis() / 1e3);
+            tree.verifyDraft(client);
             if (rows.contains(Row.DRAFT)) {
                 add(String.format(Locale.ROOT, "Making a draft of %,d files, against `nokv load`", treeFiles), draft,
                         load);
             }
             if (rows.contains(Row.MERGE)) {
-                measureMerges(tree, client);
+                measureMerges(tree, client, server);
             }
         }
     }
 
-    private void measureMerges(DraftedTree tree, NamespaceClient client) {
+    private void measureMerges(DraftedTree tree, NamespaceClient client, ServerProcess server) {
         double[] merging = new double[merges];
         double[] listing = new double[merges];
         for (int round = 0; round < merges; round++) {
             tree.change(client, changes, round);
+            Duration before = server.cpuTime();
             merging[round] = tree.diffAndMerge(client, changes);
+            Duration cpu = server.cpuTime().minus(before);
             listing[round] = tree.listOrigin(client);
-            System.out.printf(Locale.ROOT, "diff and merge: %.2f s, listing: %.2f s%n", merging[round], listing[round]);
+            System.out.printf(Locale.ROOT, "diff and merge: %.2f s with %.2f s of the server's CPU time, listing: %.2f s%n",
+                    merging[round], cpu.toMillis() / 1e3, listing[round]);
         }
-        Arrays.sort(merging);
-        Arrays.sort(listing);
-        add(String.format(Locale.ROOT, "Diff and merge of %,d changes in %,d files, against listing them once", changes,
-                treeFiles),
-                merging[merges / 2], listing[merges / 2]);
+        int rounds = Math.min(merges, MEDIAN_ROUNDS);
+        for (int from : IntStream.of(0, merges - rounds).distinct().toArray()) {
+            add(String.format(Locale.ROOT,
+                    "Diff and merge of %,d changes in %,d files, against listing them once, rounds %d to %d", changes,
+                    treeFiles, from + 1, from + rounds), median(merging, from, rounds), median(listing, from, rounds));
+        }
+    }
+
+    private static double median(double[] values, int from, int count) {
+        return Arrays.stream(values, from, from + count).sorted().toArray()[count / 2];
     }
 
     private Path tool(String name) throws IOException {
@@ -144,8 +161,16 @@ public final class DatasetsBenchmark implements Callable<Integer> {
         return file;
     }
 
+    private void add(String title, Epochs.Result nokv, Epochs.Result peer) {
+        table.add(String.format(Locale.ROOT, "| %s | %s | %s | %.2f |", title, cell(nokv), cell(peer),
+                peer.seconds() / nokv.seconds()));
+    }
+
+    private static String cell(Epochs.Result result) {
+        return String.format(Locale.ROOT, "%.2f s%s", result.seconds(), result.isExtrapolated() ? ", extrapolated" : "");
+    }
+
     private void add(String title, double nokvSeconds, double peerSeconds) {
-        table.add(String.format(Locale.ROOT, "| %s | %.2f s | %.2f s | %.2f |", title, nokvSeconds, peerSeconds,
-                peerSeconds / nokvSeconds));
+        add(title, new Epochs.Result(nokvSeconds, false), new Epochs.Result(peerSeconds, false));
     }
 }

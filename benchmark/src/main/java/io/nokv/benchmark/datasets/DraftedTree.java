@@ -93,9 +93,11 @@ final class DraftedTree {
                 _ -> {});
         draft = created.inode();
         baseVersion = created.baseVersion();
-        double seconds = secondsSince(start);
+        return secondsSince(start);
+    }
+
+    void verifyDraft(Namespace namespace) {
         list(namespace, draft);
-        return seconds;
     }
 
     /** Changes files of the draft that no other round changes. They are spread evenly over the tree. */

@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** The epochs over a snapshot and over the same files as plain objects. An epoch lists the files, and reads and verifies each once, in a random order. */
@@ -42,17 +43,25 @@ final class Epochs {
     private static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(50);
 
+    /** The times of one epoch, which has read {@code files} of the files before its time limit. */
+    private record Times(double listingSeconds, double readingSeconds, int files, double cpuSeconds) {}
+
+    /** The duration of a whole epoch. It is an estimate if the reads were stopped at the time limit. */
+    record Result(double seconds, boolean isExtrapolated) {}
+
     private final Samples samples;
     private final SlowStore store;
     private final String address;
     private final int concurrency;
+    private final Duration readLimit;
     private final Path scratch;
 
-    Epochs(Samples samples, SlowStore store, String address, int concurrency, Path scratch) {
+    Epochs(Samples samples, SlowStore store, String address, int concurrency, Duration readLimit, Path scratch) {
         this.samples = samples;
         this.store = store;
         this.address = address;
         this.concurrency = concurrency;
+        this.readLimit = readLimit;
         this.scratch = scratch;
     }
 
@@ -81,8 +90,8 @@ final class Epochs {
         }
     }
 
-    /** Returns the seconds of an epoch through the fsspec file system "nokv" or "s3fs". */
-    double python(String system, Path python, Path packageSources) throws IOException, InterruptedException {
+    /** Runs an epoch through the fsspec file system "nokv" or "s3fs". */
+    Result python(String system, Path python, Path packageSources) throws IOException, InterruptedException {
         Path script = scratch.resolve("epoch.py");
         try (InputStream resource = Objects.requireNonNull(Epochs.class.getResourceAsStream("epoch.py"))) {
             Files.write(script, resource.readAllBytes());
@@ -92,7 +101,7 @@ final class Epochs {
                 isNokv ? address : store.endpoint(),
                 (isNokv ? "/" + MOUNT + "@" + LABEL : SlowStore.BUCKET) + "/" + Samples.TOP,
                 samples.save(scratch.resolve("samples")).toString(), Integer.toString(samples.count()),
-                Integer.toString(concurrency)));
+                Integer.toString(concurrency), Long.toString(readLimit.toSeconds())));
         command.environment().put("PYTHONPATH", packageSources.toString());
         Process process = command.start();
         try {
@@ -100,13 +109,15 @@ final class Epochs {
             if (process.waitFor() != 0) {
                 throw new IOException("the epoch with " + system + " ended with " + process.exitValue());
             }
-            return report(system, Double.parseDouble(output.strip()));
+            String[] words = output.strip().split(" ", -1);
+            return report(system, new Times(Double.parseDouble(words[0]), Double.parseDouble(words[1]),
+                    Integer.parseInt(words[2]), Double.parseDouble(words[3])));
         } finally {
             process.destroy();
         }
     }
 
-    double nokvFuse() throws IOException, InterruptedException {
+    Result nokvFuse() throws IOException, InterruptedException {
         Path mounted = scratch.resolve("nokv-mount");
         List<String> command = new ArrayList<>(NokvProgram.classes(List.of("-XX:+UseSerialGC")).command());
         command.addAll(List.of("fuse", mounted.toString(), "--addr", address, "--path", "/" + Samples.TOP, "--snapshot",
@@ -115,7 +126,7 @@ final class Epochs {
     }
 
     /** With asynchronous reads, rclone's mount would have only 12 in flight. Its other options save requests. */
-    double rclone(Path program) throws IOException, InterruptedException {
+    Result rclone(Path program) throws IOException, InterruptedException {
         Path mounted = scratch.resolve("rclone-mount");
         return mounted("rclone mount", List.of(program.toString(), "mount",
                 ":s3:" + SlowStore.BUCKET + "/" + Samples.TOP,
@@ -134,7 +145,7 @@ final class Epochs {
         return command.redirectError(ProcessBuilder.Redirect.INHERIT).redirectInput(new File("/dev/null"));
     }
 
-    private double mounted(String system, List<String> command, Path mountPoint)
+    private Result mounted(String system, List<String> command, Path mountPoint)
             throws IOException, InterruptedException {
         Object device = Files.getAttribute(Files.createDirectory(mountPoint), "unix:dev");
         Process process = withStore(new ProcessBuilder(command)).redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -147,11 +158,7 @@ final class Epochs {
                             system + " did not mount " + mountPoint + "; it needs /dev/fuse and fusermount3");
                 }
             }
-            long start = System.nanoTime();
-            readTree(mountPoint);
-            double seconds = (System.nanoTime() - start) / 1e9;
-            return report(system + process.info().totalCpuDuration()
-                    .map(cpu -> " (" + cpu.toMillis() + " ms of CPU time)").orElse(""), seconds);
+            return report(system, readTree(mountPoint, process));
         } finally {
             process.destroy();
             if (!process.waitFor(MOUNT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
@@ -160,7 +167,13 @@ final class Epochs {
         }
     }
 
-    private void readTree(Path top) throws IOException, InterruptedException {
+    private static double cpuSeconds(Process process) {
+        return process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+    }
+
+    private Times readTree(Path top, Process fileSystem) throws IOException, InterruptedException {
+        double cpuBefore = cpuSeconds(fileSystem);
+        long start = System.nanoTime();
         List<Path> files;
         try (Stream<Path> tree = Files.find(top, Integer.MAX_VALUE, (_, attributes) -> attributes.isRegularFile())) {
             files = new ArrayList<>(tree.sorted().toList());
@@ -169,11 +182,21 @@ final class Epochs {
             throw new IOException(top + " has " + files.size() + " files instead of " + samples.count());
         }
         Collections.shuffle(files, new Random(1));
-        List<Callable<Boolean>> reads = files.stream().<Callable<Boolean>>map(
-                file -> () -> Arrays.equals(Files.readAllBytes(file), samples.bytes(Samples.index(file.toString()))))
-                .toList();
+        long listed = System.nanoTime();
+        AtomicInteger next = new AtomicInteger();
+        Callable<Boolean> reader = () -> {
+            for (int i = next.getAndIncrement(); i < files.size(); i = next.getAndIncrement()) {
+                Path file = files.get(i);
+                if (!Arrays.equals(Files.readAllBytes(file), samples.bytes(Samples.index(file.toString())))) {
+                    return false;
+                } else if (System.nanoTime() - listed > readLimit.toNanos()) {
+                    break;
+                }
+            }
+            return true;
+        };
         try (ExecutorService readers = Executors.newFixedThreadPool(concurrency)) {
-            for (Future<Boolean> isIntact : readers.invokeAll(reads)) {
+            for (Future<Boolean> isIntact : readers.invokeAll(Collections.nCopies(concurrency, reader))) {
                 if (!isIntact.get()) {
                     throw new IOException("a file below " + top + " has the wrong bytes");
                 }
@@ -181,13 +204,19 @@ final class Epochs {
         } catch (ExecutionException e) {
             throw new IOException("cannot read a file below " + top, e);
         }
+        return new Times((listed - start) / 1e9, (System.nanoTime() - listed) / 1e9,
+                Math.min(next.get(), files.size()), cpuSeconds(fileSystem) - cpuBefore);
     }
 
-    private double report(String system, double seconds) {
+    private Result report(String system, Times times) {
         SlowStore.Traffic traffic = store.takeTraffic();
-        System.out.printf(Locale.ROOT, "%s: %.2f s, %,.0f files/s, %,d requests to the store, at most %d at once%n",
-                system,
-                seconds, samples.count() / seconds, traffic.requests(), traffic.peak());
-        return seconds;
+        boolean isPartial = times.files < samples.count();
+        System.out.printf(Locale.ROOT,
+                "%s: listing %.2f s; %,d files in %.2f s%s, %,.0f files/s; %.2f s of CPU time;"
+                        + " %,d requests to the store on %,d connections, at most %d at once%n",
+                system, times.listingSeconds, times.files, times.readingSeconds,
+                isPartial ? " (stopped at the time limit)" : "", times.files / times.readingSeconds, times.cpuSeconds,
+                traffic.requests(), traffic.connections(), traffic.peak());
+        return new Result(times.listingSeconds + times.readingSeconds * samples.count() / times.files, isPartial);
     }
 }

@@ -1,20 +1,23 @@
 package io.nokv.benchmark.datasets;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.nokv.content.store.BlobFormat;
 import io.nokv.fsmeta.api.BlobId;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLDecoder;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -24,7 +27,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only S3 service on loopback that delays every request. Its bucket has each sample twice: as an object below {@link Samples#TOP}, and as a blob.
- * It computes the bytes and checks no signature, so it needs no upload and leaves the CPU to the clients. Thread-safe.
+ * It computes the bytes, checks no signature and has a thread for each connection, so it needs no upload and leaves the CPU to the clients.
+ * Thread-safe.
  */
 final class SlowStore implements AutoCloseable {
     static final String BUCKET = "benchmark";
@@ -50,14 +53,17 @@ final class SlowStore implements AutoCloseable {
     private static final int PAGE_KEYS = 1_000;
     private static final int WARM_UP_READERS = 64;
     private static final int BACKLOG = 1_024;
-    private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d*)");
+    private static final Pattern RANGE = Pattern.compile("(?i)range: *bytes=(\\d+)-(\\d*)");
 
-    /** The number of requests, and the most that were in flight at once. */
-    record Traffic(int requests, int peak) {}
+    /** The numbers of requests and of new connections, and the most requests that were in flight at once. */
+    record Traffic(int requests, int connections, int peak) {}
+
+    /** @param headers lines that each end with CRLF */
+    private record Response(int status, String headers, byte[] body) {}
 
     private record Sample(int index, String etag) {}
 
-    private record Blob(BlobId id, int index) {}
+    private record Blob(BlobId id, int index, String etag) {}
 
     private final Samples samples;
     private final Duration latency;
@@ -66,8 +72,9 @@ final class SlowStore implements AutoCloseable {
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger peak = new AtomicInteger();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final HttpServer server;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+    private final ServerSocket server;
 
     SlowStore(Samples samples, Duration latency) throws IOException {
         this.samples = samples;
@@ -75,11 +82,8 @@ final class SlowStore implements AutoCloseable {
         for (int i = 0; i < samples.count(); i++) {
             objects.put(Samples.path(i), new Sample(i, etag(samples.bytes(i))));
         }
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), BACKLOG);
-        server.setExecutor(threads);
-        server.createContext("/" + BUCKET, this::handle);
-        server.start();
+        server = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+        threads.execute(this::accept);
     }
 
     private static String etag(byte[] bytes) {
@@ -91,7 +95,7 @@ final class SlowStore implements AutoCloseable {
     }
 
     String endpoint() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return "http://127.0.0.1:" + server.getLocalPort();
     }
 
     /** Returns the variables that give another process this store, and keep it from searching for other credentials. */
@@ -102,7 +106,7 @@ final class SlowStore implements AutoCloseable {
     }
 
     void addBlob(BlobId id, int sample) {
-        blobs.put(BLOBS + "/" + id.toString().substring(0, 2) + "/" + id, new Blob(id, sample));
+        blobs.put(BLOBS + "/" + id.toString().substring(0, 2) + "/" + id, new Blob(id, sample, "\"" + id + "\""));
     }
 
     /** Serves requests until the JIT compiler has compiled this class, so that the first system does not get a slower store. */
@@ -129,67 +133,105 @@ final class SlowStore implements AutoCloseable {
 
     /** Returns the traffic since the last call. */
     Traffic takeTraffic() {
-        return new Traffic(requests.getAndSet(0), peak.getAndSet(0));
+        return new Traffic(requests.getAndSet(0), connections.getAndSet(0), peak.getAndSet(0));
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        requests.incrementAndGet();
-        peak.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-        try (exchange) {
-            long due = System.nanoTime() + latency.toNanos();
-            for (long left = latency.toNanos(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(left);
+    private void accept() {
+        try {
+            while (true) {
+                Socket socket = server.accept();
+                connections.incrementAndGet();
+                threads.execute(() -> serve(socket));
             }
-            inFlight.decrementAndGet();
-            String key = exchange.getRequestURI().getPath().substring(BUCKET.length() + 1).replaceFirst("^/", "");
-            Sample object = objects.get(key);
-            Blob blob = blobs.get(key);
-            if (!exchange.getRequestMethod().matches("GET|HEAD")) {
-                send(exchange, 405, "<Error><Code>MethodNotAllowed</Code></Error>".getBytes(UTF_8));
-            } else if (key.isEmpty()) {
-                send(exchange, 200, list(parameters(exchange.getRequestURI().getRawQuery())).getBytes(UTF_8));
-            } else if (object != null) {
-                sendObject(exchange, samples.bytes(object.index), object.etag);
-            } else if (blob != null) {
-                int size = samples.fileBytes();
-                byte[] bytes = Arrays.copyOf(samples.bytes(blob.index), size + (int) BlobFormat.checksumBytes(size));
-                BlobFormat.seal(blob.id, bytes, size);
-                sendObject(exchange, bytes, etag(bytes));
-            } else {
-                send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>".getBytes(UTF_8));
+        } catch (IOException e) {
+            if (!server.isClosed()) {
+                System.err.println("the store accepts no more connections: " + e);
             }
         }
     }
 
-    private static void sendObject(HttpExchange exchange, byte[] bytes, String etag) throws IOException {
-        exchange.getResponseHeaders().set("ETag", etag);
-        exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
-        Matcher range = RANGE.matcher(Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Range"), ""));
-        if (!range.matches()) {
-            send(exchange, 200, bytes);
-            return;
+    private void serve(Socket socket) {
+        try (socket) {
+            socket.setTcpNoDelay(true);
+            BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                Matcher range = null;
+                for (String header = in.readLine(); header != null && !header.isEmpty(); header = in.readLine()) {
+                    Matcher matcher = RANGE.matcher(header);
+                    range = matcher.matches() ? matcher : range;
+                }
+                String[] words = line.split(" ", 3);
+                boolean isHead = words[0].equals("HEAD");
+                if (!isHead && !words[0].equals("GET")) {
+                    socket.getOutputStream().write(encode(error(405, "MethodNotAllowed"), false));
+                    return;
+                }
+                long dueNanos = System.nanoTime() + latency.toNanos();
+                byte[] response = encode(respond(URI.create(words[1]), range), isHead);
+                delay(dueNanos);
+                socket.getOutputStream().write(response);
+            }
+        } catch (IOException _) {
+            // The client has disconnected.
+        }
+    }
+
+    private void delay(long dueNanos) {
+        requests.incrementAndGet();
+        peak.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
+        for (long left = dueNanos - System.nanoTime(); left > 0; left = dueNanos - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+        inFlight.decrementAndGet();
+    }
+
+    private Response respond(URI target, @Nullable Matcher range) {
+        String path = target.getPath();
+        String key = path.substring(Math.min(path.length(), BUCKET.length() + 2));
+        Blob blob = blobs.get(key);
+        Sample object = blob == null ? objects.get(key) : null;
+        if (key.isEmpty()) {
+            return new Response(200, "", list(parameters(target.getRawQuery())).getBytes(UTF_8));
+        } else if (object != null) {
+            return object(samples.bytes(object.index), object.etag, range);
+        } else if (blob == null) {
+            return error(404, "NoSuchKey");
+        }
+        int size = samples.fileBytes();
+        byte[] bytes = Arrays.copyOf(samples.bytes(blob.index), size + (int) BlobFormat.checksumBytes(size));
+        BlobFormat.seal(blob.id, bytes, size);
+        return object(bytes, blob.etag, range);
+    }
+
+    private static Response error(int status, String code) {
+        return new Response(status, "", ("<Error><Code>" + code + "</Code></Error>").getBytes(UTF_8));
+    }
+
+    private static Response object(byte[] bytes, String etag, @Nullable Matcher range) {
+        String headers = "ETag: " + etag + "\r\nLast-Modified: Thu, 01 Jan 2026 00:00:00 GMT\r\n";
+        if (range == null) {
+            return new Response(200, headers, bytes);
         }
         int from = Integer.parseInt(range.group(1));
         int to = range.group(2).isEmpty()
                 ? bytes.length
                 : (int) Math.min(bytes.length, Long.parseLong(range.group(2)) + 1);
-        exchange.getResponseHeaders().set("Content-Range", "bytes " + from + "-" + (to - 1) + "/" + bytes.length);
-        send(exchange, 206, Arrays.copyOfRange(bytes, from, to));
+        return new Response(206,
+                headers + "Content-Range: bytes " + from + "-" + (to - 1) + "/" + bytes.length + "\r\n",
+                Arrays.copyOfRange(bytes, from, to));
     }
 
-    private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
-        if (exchange.getRequestMethod().equals("HEAD")) {
-            exchange.getResponseHeaders().set("Content-Length", Integer.toString(body.length));
-            exchange.sendResponseHeaders(status, -1);
-        } else {
-            exchange.sendResponseHeaders(status, body.length);
-            exchange.getResponseBody().write(body);
-        }
+    private static byte[] encode(Response response, boolean isHead) {
+        byte[] head = ("HTTP/1.1 " + response.status + " \r\n" + response.headers + "Content-Length: "
+                + response.body.length + "\r\n\r\n").getBytes(ISO_8859_1);
+        return isHead
+                ? head
+                : ByteBuffer.allocate(head.length + response.body.length).put(head).put(response.body).array();
     }
 
     private static Map<String, String> parameters(@Nullable String query) {
         Map<String, String> parameters = new HashMap<>();
-        for (String pair : Objects.requireNonNullElse(query, "").split("&", -1)) {
+        for (String pair : (query == null ? "" : query).split("&", -1)) {
             String[] parts = pair.split("=", 2);
             parameters.put(parts[0], parts.length == 1 ? "" : URLDecoder.decode(parts[1], UTF_8));
         }
@@ -229,8 +271,8 @@ final class SlowStore implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        server.stop(0);
-        threads.shutdownNow();
+    public void close() throws IOException {
+        server.close();
+        threads.shutdown();
     }
 }
