@@ -97,12 +97,17 @@ def _require_versions(location: str) -> None:
         raise NokvError("UNSUPPORTED", f"cannot read a version of {location} with s3fs {installed}; install s3fs 2022.11 or later")
 
 
-async def _get_range(s3: Any, location: str, version_id: str, start: int, end: int) -> tuple[_ObjectState, bytes]:
+async def _get_object(s3: Any, **request: Any) -> tuple[Mapping[str, Any], bytes]:
+    response = await s3._call_s3("get_object", **request)
+    return response, await response["Body"].read()
+
+
+def _get_range(s3: Any, location: str, version_id: str, start: int, end: int) -> tuple[_ObjectState, bytes]:
     """Returns a range of an S3 object, with the state of the whole object."""
     bucket, key, _ = s3.split_path(location)
     version = {"VersionId": version_id} if version_id else {}
-    response = await s3._call_s3("get_object", Bucket=bucket, Key=key, Range=f"bytes={start}-{end - 1}", **version)
-    data = await response["Body"].read()
+    response, data = s3.shortcut.get(bucket, key, version_id, start, end) or fsspec.asyn.sync(
+        s3.loop, _get_object, s3, Bucket=bucket, Key=key, Range=f"bytes={start}-{end - 1}", **version)
     etag = _normalize(response.get("ETag"))
     if "ContentRange" not in response:
         return _ObjectState(len(data), etag), data[start:end]  # The service has sent the whole object.
@@ -161,10 +166,10 @@ class LocationReader:
             filesystem.invalidate_cache(location)
             self._verify(entry, content, _state(filesystem.info(location, **pin)))
 
-        if scheme in ("s3", "s3a") and getattr(filesystem, "async_impl", False):
+        if scheme in ("s3", "s3a") and hasattr(filesystem, "shortcut"):
             # The response describes the object that its bytes came from, so a read needs one request.
             try:
-                state, data = fsspec.asyn.sync(filesystem.loop, _get_range, filesystem, location, content.version_id, start, end)
+                state, data = _get_range(filesystem, location, content.version_id, start, end)
             except OSError as error:
                 if error.errno == errno.EINVAL:
                     verify()  # The object may have become shorter than the range.

@@ -20,6 +20,8 @@ import random
 import time
 from typing import Any, Iterator
 
+import fsspec.asyn
+
 from nokv._s3_ranges import RangeShortcut
 
 _LOG = logging.getLogger("nokv")
@@ -86,7 +88,8 @@ class _Body:
 def with_policy(kind: Any) -> Any:
     """Returns the subclass of an fsspec class that follows the policy, or the class itself if it is not a recent s3fs.
 
-    The subclass also takes the option `retry_for`, in seconds. It keeps each response in memory, so read objects by range.
+    The subclass also takes the option `retry_for`, in seconds. It keeps each response in memory, so read objects by range,
+    and try its `shortcut` first.
     """
     if not inspect.iscoroutinefunction(getattr(kind, "_call_s3", None)):
         return kind
@@ -103,7 +106,7 @@ def with_policy(kind: Any) -> Any:
                 config["request_checksum_calculation"] = "when_required"  # Many services reject the trailers that it sends otherwise.
             super().__init__(*arguments, **{**options, "config_kwargs": {**config, **(options.get("config_kwargs") or {})}})
             self._retry_for = retry_for
-            self._shortcut = RangeShortcut()
+            self.shortcut = RangeShortcut(functools.partial(fsspec.asyn.sync, self.loop, self._frozen_keys))
             self._keys_read_at = time.monotonic()
 
         async def _call_s3(self, method: str, *defaults: Any, **request: Any) -> Any:
@@ -150,16 +153,19 @@ def with_policy(kind: Any) -> Any:
 
         async def _get_object(self, defaults: tuple[Any, ...], request: dict[str, Any]) -> Any:
             client = await self.get_s3(request["Bucket"])
-            if found := await self._shortcut.get(client, request):
-                return {**found[0], "Body": _Body(found[1])}
-            with self._shortcut.learning(client, request):
-                response = await super()._call_s3("get_object", *defaults, **request)
+            response: dict[str, Any] = {}
+            with self.shortcut.learning(client, request, response):
+                response.update(await super()._call_s3("get_object", *defaults, **request))
                 stream = response["Body"]
                 try:
                     response["Body"] = _Body(await stream.read())
                 finally:
                     stream.close()
             return response
+
+        async def _frozen_keys(self, client: Any) -> Any:
+            await self._keys(reload=time.monotonic() - self._keys_read_at > _RELOAD_SECONDS)
+            return await client._request_signer._credentials.get_frozen_credentials()
 
         async def _keys(self, reload: bool) -> object:
             """Returns a value that changes with the keys, or None if nothing can replace them."""

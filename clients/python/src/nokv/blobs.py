@@ -78,6 +78,10 @@ class FsspecBlobStore:
 
     def read(self, blob: str, start: int, end: int) -> bytes:
         filesystem, path = self._locate(blob)
+        if hasattr(filesystem, "shortcut"):
+            bucket, _, key = path.partition("/")
+            if found := filesystem.shortcut.get(bucket, key, "", start, end):
+                return bytes(found[1])
         return bytes(filesystem.cat_file(path, start=start, end=end))
 
     def write(self, blob: str, data: bytes) -> None:

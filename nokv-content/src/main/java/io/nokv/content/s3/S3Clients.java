@@ -9,9 +9,11 @@ import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /**
  * The factory of all S3 clients. An instance owns one client, its credentials and its retry policy. Send every request within
@@ -22,9 +24,11 @@ public final class S3Clients implements AutoCloseable {
 
     private final S3Credentials credentials;
     private final S3Client client;
+    private final RangeShortcut shortcut;
     private final S3RetryPolicy retries;
 
-    private S3Clients(S3Credentials credentials, S3Client client, S3RetryPolicy retries) {
+    private S3Clients(S3Credentials credentials, S3Client client, RangeShortcut shortcut, S3RetryPolicy retries) {
+        this.shortcut = shortcut;
         this.credentials = credentials;
         this.client = client;
         this.retries = retries;
@@ -46,8 +50,10 @@ public final class S3Clients implements AutoCloseable {
         S3Credentials credentials = new S3Credentials(settings);
         URI endpoint = settings.endpoint();
         S3ClientBuilder builder = configure(S3Client.builder(), endpoint, credentials);
+        RangeShortcut shortcut = new RangeShortcut(credentials, trusted(endpoint, credentials), proxy(endpoint));
         builder.overrideConfiguration(builder.overrideConfiguration().toBuilder()
-                .addExecutionInterceptor(new RequestHeaders(settings.requesterPays())).build());
+                .addExecutionInterceptor(new RequestHeaders(settings.requesterPays()))
+                .addExecutionInterceptor(shortcut).build());
         if (endpoint != null) {
             // Many other services reject the checksum trailers that the SDK sends by default.
             builder.endpointOverride(endpoint).forcePathStyle(true)
@@ -56,7 +62,7 @@ public final class S3Clients implements AutoCloseable {
             builder.crossRegionAccessEnabled(true);
         }
         try {
-            return new S3Clients(credentials, new HeadErrors(builder.build()),
+            return new S3Clients(credentials, new HeadErrors(builder.build()), shortcut,
                     new S3RetryPolicy(credentials, settings.retryMillis(), notices));
         } catch (RuntimeException e) {
             throw new S3SettingsException("the AWS settings are invalid: " + e.getMessage(), e);
@@ -70,19 +76,40 @@ public final class S3Clients implements AutoCloseable {
 
     private static <B extends AwsClientBuilder<B, ?> & AwsSyncClientBuilder<B, ?>> B configure(B builder,
             @Nullable URI endpoint, S3Credentials credentials) {
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder();
-        if (endpoint != null && String.valueOf(endpoint.getHost()).matches("localhost|127\\.[\\d.]+|\\[::1]")) {
-            http.proxyConfiguration(proxy -> proxy.useSystemPropertyValues(false).useEnvironmentVariablesValues(false));
-        }
-        Path bundle = credentials.caBundle();
-        if (bundle != null && (endpoint == null || !"http".equals(endpoint.getScheme()))) {
-            TrustManager[] trusted = CaBundle.trustManagers(bundle);
+        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder().proxyConfiguration(proxy(endpoint));
+        TrustManager[] trusted = trusted(endpoint, credentials);
+        if (trusted != null) {
             http.tlsTrustManagersProvider(() -> trusted);
         }
         return builder.httpClientBuilder(http).defaultsMode(DefaultsMode.LEGACY)
                 .credentialsProvider(credentials).region(credentials.region())
                 .overrideConfiguration(options -> options.defaultProfileFile(credentials.profiles())
                         .defaultProfileName(credentials.profileName()));
+    }
+
+    /** Returns the proxy of the system properties or the environment, which does not apply to a service on this machine. */
+    private static ProxyConfiguration proxy(@Nullable URI endpoint) {
+        return endpoint != null && String.valueOf(endpoint.getHost()).matches("localhost|127\\.[\\d.]+|\\[::1]")
+                ? ProxyConfiguration.builder().useSystemPropertyValues(false).useEnvironmentVariablesValues(false).build()
+                : ProxyConfiguration.builder().build();
+    }
+
+    /** Returns null if Java's trust store is enough. */
+    private static TrustManager @Nullable [] trusted(@Nullable URI endpoint, S3Credentials credentials) {
+        Path bundle = credentials.caBundle();
+        return bundle != null && (endpoint == null || !"http".equals(endpoint.getScheme()))
+                ? CaBundle.trustManagers(bundle)
+                : null;
+    }
+
+    /**
+     * Fills an array that is not empty with the bytes of an object from {@code offset}, at a small part of the client's CPU time.
+     *
+     * @return the range, the ETag and the version of the response, or null if the caller must use the {@link #client}, as after any failure
+     */
+    public @Nullable GetObjectResponse tryRead(String bucket, String key, @Nullable String versionId, long offset,
+            byte[] into) {
+        return shortcut.read(bucket, key, versionId, offset, into);
     }
 
     /** Returns the client. Its calls can also throw {@link CredentialsUnavailableException}. */
@@ -97,6 +124,7 @@ public final class S3Clients implements AutoCloseable {
     @Override
     public void close() {
         retries.close();
+        shortcut.close();
         client.close();
         credentials.close();
     }

@@ -36,6 +36,10 @@ public final class S3Objects {
         String address = "s3://" + bucket + "/" + key;
         long end = offset + into.length;
         GetObjectResponse response = call(s3, "read " + address, () -> {
+            GetObjectResponse quick = s3.tryRead(bucket, key, versionId, offset, into);
+            if (quick != null) {
+                return quick;
+            }
             ResponseInputStream<GetObjectResponse> body = s3.client().getObject(
                     get -> get.bucket(bucket).key(key).versionId(versionId).range("bytes=" + offset + "-" + (end - 1)));
             try {
