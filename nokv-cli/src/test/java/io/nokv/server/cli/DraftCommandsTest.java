@@ -72,7 +72,9 @@ class DraftCommandsTest {
         data = "restored";
         output("restore " + directory.resolve("backup"));
 
-        assertTrue(output("draft list").contains("default /work /ds "));
+        assertTrue(output("draft list").matches("(?s).* held_bytes held_blob_bytes\\s.*default /work /ds .* \\d+ 0\\s.*"));
+        assertEquals(List.of("/work"), sql("SELECT draft_path FROM DRAFTS() WHERE held_bytes >= held_blob_bytes"));
+        assertTrue(run("doctor").out().contains("mount default has 1 draft, whose base keeps the version of"));
         String diff = output("draft diff /work");
         assertTrue(diff.contains("CHANGED FILE a 1 10 size") && diff.contains("REMOVED FILE b 2"), diff);
         assertTrue(output("draft conflicts /work").contains("a CHANGED CHANGED a"));

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The estimated space of a mount's snapshots, for a listing. It is requested once, at the first use. Thread-safe. */
+/** The estimated space of a mount's snapshots and drafts, for a listing. It is requested once, at the first use. Thread-safe. */
 public final class HeldSpace {
     private final Supplier<List<SnapshotRetention.Space>> source;
     /** The bytes by root and version; null before the first use. */
@@ -27,12 +27,21 @@ public final class HeldSpace {
 
     /** Returns null if the snapshot has been retired, the user may not see its space, or a server runs an earlier release. */
     public @Nullable Long of(SnapshotInfo snapshot) {
+        return of(snapshot.rootInode(), snapshot.readVersion());
+    }
+
+    /** Returns the space of a draft's base, or null as for a snapshot. */
+    public @Nullable Long of(DraftInfo draft) {
+        return of(draft.inode(), draft.baseVersion());
+    }
+
+    private @Nullable Long of(long root, long version) {
         Map<List<Long>, Long> known = estimates;
         if (known == null) {
             known = request();
             estimates = known;
         }
-        return known.get(List.of(snapshot.rootInode(), snapshot.readVersion()));
+        return known.get(List.of(root, version));
     }
 
     private Map<List<Long>, Long> request() {

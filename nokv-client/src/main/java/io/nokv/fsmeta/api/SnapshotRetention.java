@@ -8,7 +8,8 @@ import java.util.List;
  */
 public interface SnapshotRetention {
     /**
-     * The space that a snapshot holds. {@link #measureBlobs} gives {@code bytes} another meaning.
+     * The space that a snapshot holds, or a draft, whose root is its directory and whose version is its base.
+     * {@link #measureBlobs} gives {@code bytes} another meaning.
      *
      * @param bytes the stored size of the replaced and deleted rows that it keeps, in all mounts and on one replica. A row that several snapshots keep is
      *        divided equally among them. File contents are not included
@@ -28,11 +29,11 @@ public interface SnapshotRetention {
      */
     SnapshotInfo narrow(String mount, long rootInode, long readVersion);
 
-    /** Estimates the space of a mount's snapshots from a sample of the store. Only for superusers. */
+    /** Estimates the space of a mount's snapshots and drafts from a sample of the store. Only for superusers. */
     List<Space> estimateSpace(String mount);
 
     /**
-     * Returns the size of the blobs that each snapshot holds and that no file uses any more. A blob counts in full for every snapshot that holds it.
+     * Returns the size of the blobs that each snapshot or draft holds and that no file uses any more. A blob counts in full for every holder.
      * A user who sees only a part of the mount gets only fixed snapshots. The call reads a row for each such blob.
      */
     default List<Space> measureBlobs(String mount) {

@@ -3,9 +3,12 @@ package io.nokv.fsmeta.exec;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.exec.content.HeldBlobSizes;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.read.SettingsRows;
+import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.exec.snapshot.SnapshotSpace;
+import io.nokv.fsmeta.txn.View;
 import java.util.List;
 
 /** The {@link SnapshotRetention} of an executor. Thread-safe. */
@@ -33,7 +36,11 @@ record ExecutorRetention(NamespaceParts parts, ViewTable.Gate reading,
 
     @Override
     public List<Space> measureBlobs(String mount) {
-        return reading.pass(() -> HeldBlobSizes.measure(parts.runner, parts.horizons,
-                parts.mounts.number(parts.runner.latest(), mount)));
+        return reading.pass(() -> {
+            View view = parts.runner.latest();
+            long number = parts.mounts.number(view, mount);
+            return HeldBlobSizes.measure(parts.runner, parts.horizons, number,
+                    DraftTable.list(view, new Mounts.Registered(mount, number)));
+        });
     }
 }

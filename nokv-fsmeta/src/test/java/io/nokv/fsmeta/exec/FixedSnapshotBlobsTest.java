@@ -10,11 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.HeldSpace;
+import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Tier;
@@ -101,6 +105,30 @@ class FixedSnapshotBlobsTest {
             assertEquals(10, held(t, v1));
             t.fs.namespace().retireSnapshot(MOUNT, home, v1, true);
             assertEquals(Set.of(own), t.drain());
+        }
+    }
+
+    @Test
+    void theHeldSpaceIncludesTheBaseOfADraft() {
+        try (ContentFixture t = new ContentFixture()) {
+            Namespace namespace = t.fs.namespace();
+            long origin = t.fs.mkdir(ROOT, "origin");
+            IntStream.range(0, 100).forEach(i -> t.file(origin, "f" + i, t.upload()));
+            t.file(ROOT, "outside", t.upload());
+            DraftInfo draft = namespace.drafts().create(MOUNT, origin, 0, ROOT, FileName.of("draft"), _ -> {});
+            t.fs.unlink(ROOT, "outside");
+            for (long directory : List.of(origin, draft.inode())) {
+                IntStream.range(0, 100).forEach(i -> t.fs.unlink(directory, "f" + i));
+            }
+            assertEquals(1, t.expire().size());
+            assertEquals(1_000, HeldSpace.ofBlobs(namespace, MOUNT).of(draft));
+            assertTrue(new HeldSpace(namespace, MOUNT).of(draft) > 1_000);
+
+            long reviewed = fix(t, draft.inode(), "reviewed");
+            namespace.drafts().merge(MOUNT, draft.inode(), MergeOptions.DEFAULT.withVersion(reviewed), _ -> {});
+            List<SnapshotRetention.Space> once = List.of(new SnapshotRetention.Space(draft.inode(), reviewed, 0));
+            assertEquals(once, namespace.retention().measureBlobs(MOUNT));
+            assertEquals(1, namespace.retention().estimateSpace(MOUNT).size());
         }
     }
 

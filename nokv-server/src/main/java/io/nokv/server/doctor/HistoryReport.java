@@ -6,6 +6,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
+import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.sql.exec.VersionTime;
@@ -17,18 +18,29 @@ import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check for snapshots that keep all later versions, for the setting that makes new ones do so, and for versions that are ahead of the clock.
+ * The check for snapshots that keep all later versions, for the setting that makes new ones do so, for the bases of drafts, and for versions
+ * that are ahead of the clock.
  *
  * @param mounts a sentence about each mount that has such snapshots
+ * @param drafts a sentence about each mount that has drafts, or null if none has
  * @param ahead the time of the latest version if it is ahead of the clock, or else null
  */
 public record HistoryReport(boolean setting, List<String> mounts,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> drafts,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String ahead) {
     private static final String CHECK = "snapshots";
 
     public static HistoryReport read(View view, Clock clock) {
         List<String> mounts = new ArrayList<>();
+        List<String> drafts = new ArrayList<>();
         for (Mounts.Registered mount : Mounts.registered(view)) {
+            LongSummaryStatistics bases = DraftTable.versions(view, mount).summaryStatistics();
+            if (bases.getCount() > 0) {
+                drafts.add("mount " + mount.name() + " has " + bases.getCount()
+                        + (bases.getCount() == 1 ? " draft, whose base" : " drafts, whose oldest base")
+                        + " keeps the version of " + Instant.ofEpochMilli(new Timestamp(bases.getMin()).millis())
+                        + "; nokv draft list shows the held space");
+            }
             LongSummaryStatistics created = SettingsRows.snapshots(view, mount.mount()).values().stream()
                     .filter(SnapshotRecord::keepsHistory).mapToLong(SnapshotRecord::createdAtMillis)
                     .summaryStatistics();
@@ -38,7 +50,7 @@ public record HistoryReport(boolean setting, List<String> mounts,
                         + " all versions of all mounts since " + Instant.ofEpochMilli(created.getMin()));
             }
         }
-        return new HistoryReport(SettingsRows.snapshotsKeepHistory(view), mounts,
+        return new HistoryReport(SettingsRows.snapshotsKeepHistory(view), mounts, drafts.isEmpty() ? null : drafts,
                 VersionTime.isAhead(view.version(), clock.wallMillis())
                         ? Instant.ofEpochMilli(new Timestamp(view.version()).millis()).toString()
                         : null);
@@ -71,6 +83,9 @@ public record HistoryReport(boolean setting, List<String> mounts,
         }
         if (found.isEmpty()) {
             found.add(Finding.ok(CHECK, "each snapshot keeps only its own version"));
+        }
+        if (drafts != null) {
+            drafts.forEach(mount -> found.add(Finding.ok("drafts", mount)));
         }
         if (ahead != null) {
             found.add(Finding.warning("clock", "the versions of the database are ahead of the clock until " + ahead

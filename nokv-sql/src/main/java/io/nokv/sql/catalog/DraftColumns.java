@@ -6,12 +6,14 @@ import static io.nokv.sql.catalog.TableColumn.timestamp;
 
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.HeldSpace;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.RollbackResult;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The columns and source rows of the functions on drafts, and of those that compare and roll back by path. */
@@ -19,20 +21,30 @@ public final class DraftColumns {
     /** A draft with its paths, which are null for a directory that is deleted or hidden from the user. */
     public record DraftRow(DraftInfo draft, @Nullable String path, @Nullable String originPath) {}
 
+    /** A listed draft. The first use of each {@link HeldSpace} reads the store, so only its column uses it. */
+    public record ListedDraft(DraftRow row, HeldSpace rows, HeldSpace blobs) {}
+
     /** A difference, with the version of the second tree. */
     public record PathDiffRow(Difference difference, long version) {}
 
-    static final List<TableColumn> DRAFTS = List.of(
-            text("mount", EntryColumns.MOUNT_LENGTH, "Mount of the draft", (_, s) -> ((DraftRow) s).draft.mount()),
-            bigint("inode", "Inode number of the draft's directory", (_, s) -> ((DraftRow) s).draft.inode()),
-            text("draft_path", EntryColumns.PATH_LENGTH, "Path of the draft", (_, s) -> ((DraftRow) s).path)
+    static final List<TableColumn> DRAFT = List.of(
+            text("mount", EntryColumns.MOUNT_LENGTH, "Mount of the draft", (_, s) -> draft(s).draft.mount()),
+            bigint("inode", "Inode number of the draft's directory", (_, s) -> draft(s).draft.inode()),
+            text("draft_path", EntryColumns.PATH_LENGTH, "Path of the draft", (_, s) -> draft(s).path)
                     .asNullable(),
             text("origin_path", EntryColumns.PATH_LENGTH, "Path of the origin; NULL if it is deleted or not visible",
-                    (_, s) -> ((DraftRow) s).originPath).asNullable(),
+                    (_, s) -> draft(s).originPath).asNullable(),
             bigint("base_version", "Version of the draft at its creation, or the last one that was merged",
-                    (_, s) -> ((DraftRow) s).draft.baseVersion()),
+                    (_, s) -> draft(s).draft.baseVersion()),
             timestamp("created_at", "Time when the draft was created",
-                    (_, s) -> ((DraftRow) s).draft.createdAtMillis()));
+                    (_, s) -> draft(s).draft.createdAtMillis()));
+
+    static final List<TableColumn> DRAFTS = Stream.concat(DRAFT.stream(), Stream.of(
+            bigint("held_bytes", "Estimated size of the old rows that its base keeps; only for superusers",
+                    (_, s) -> ((ListedDraft) s).rows.of(draft(s).draft)).asNullable(),
+            bigint("held_blob_bytes", "Size of the blobs that its base holds and that no file uses any more",
+                    (_, s) -> ((ListedDraft) s).blobs.of(draft(s).draft)).asNullable()))
+            .toList();
 
     static final List<TableColumn> DIFFERENCES = List.of(
             text("kind", 8, "CREATED, REMOVED or CHANGED", (_, s) -> difference(s).kind().name()),
@@ -73,6 +85,10 @@ public final class DraftColumns {
                     (_, s) -> ((RollbackResult) s).commitVersion()));
 
     private DraftColumns() {}
+
+    private static DraftRow draft(Object row) {
+        return row instanceof ListedDraft listed ? listed.row : (DraftRow) row;
+    }
 
     private static Difference difference(Object row) {
         return ((PathDiffRow) row).difference;

@@ -173,9 +173,9 @@ public enum TableFunction {
     CREATE_DRAFT("CREATE_DRAFT(path, to_path [, version])",
             "Clones a directory tree as a draft, whose changes can be merged back", true,
             List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("version")),
-            List.of(List.of("path", "to_path", "version")), List.of("version"), DraftColumns.DRAFTS),
+            List.of(List.of("path", "to_path", "version")), List.of("version"), DraftColumns.DRAFT),
 
-    /** Source rows: {@link DraftColumns.DraftRow}. */
+    /** Source rows: {@link DraftColumns.ListedDraft}. */
     DRAFTS("DRAFTS()", "Lists the drafts of all mounts", false, List.of(), List.of(List.of()), List.of(),
             DraftColumns.DRAFTS),
 
@@ -201,7 +201,7 @@ public enum TableFunction {
     DROP_DRAFT("DROP_DRAFT(path [, keep_files => boolean])",
             "Ends a draft, and moves its directory to the trash unless keep_files is true", true,
             List.of(Parameter.text("path"), new Parameter("keep_files", SqlTypeName.BOOLEAN)), List.of(List.of("path")),
-            List.of("keep_files"), DraftColumns.DRAFTS),
+            List.of("keep_files"), DraftColumns.DRAFT),
 
     /** Source rows: {@link Long}. */
     WATCH_DATABASE("WATCH_DATABASE(path)",

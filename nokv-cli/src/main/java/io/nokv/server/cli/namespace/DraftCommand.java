@@ -3,6 +3,7 @@ package io.nokv.server.cli.namespace;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.HeldSpace;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
@@ -159,7 +160,16 @@ public final class DraftCommand implements Runnable {
 
         @Override
         protected Table ask(Namespace namespace) {
-            return table(namespace, namespace.drafts().list(mount()));
+            HeldSpace rows = new HeldSpace(namespace, mount());
+            HeldSpace blobs = HeldSpace.ofBlobs(namespace, mount());
+            Table table = new Table("mount", "path", "origin", "base_version", "created_at", "held_bytes",
+                    "held_blob_bytes");
+            for (DraftInfo draft : namespace.drafts().list(mount())) {
+                table.row(draft.mount(), pathOf(namespace, draft.mount(), draft.inode()),
+                        pathOf(namespace, draft.mount(), draft.origin()), draft.baseVersion(),
+                        Times.ofMillis(draft.createdAtMillis()), rows.of(draft), blobs.of(draft));
+            }
+            return table;
         }
     }
 

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.content;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.BlobHoldersRecord;
@@ -10,27 +11,31 @@ import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.HorizonRecord;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The measurement of the blobs that no file uses any more, by the snapshots that hold them. */
+/** The measurement of the blobs that no file uses any more, by the snapshots and drafts that hold them. */
 public final class HeldBlobSizes {
     private static final int PAGE_ROWS = 1_000;
 
     private HeldBlobSizes() {}
 
-    /** Returns the bytes for each snapshot of a mount, by root and version. It reads page by page, and so keeps no history. */
-    public static List<SnapshotRetention.Space> measure(TxnRunner runner, Horizons horizons, long mount) {
+    /** Returns the bytes for each snapshot of a mount, and then for each draft. It reads page by page, and so keeps no history. */
+    public static List<SnapshotRetention.Space> measure(TxnRunner runner, Horizons horizons, long mount,
+            List<DraftInfo> drafts) {
         View first = runner.latest();
-        SortedMap<RowKey.Snapshot, SnapshotRecord> snapshots = SettingsRows.snapshots(first, mount);
+        // Each value says whether the holder pins only its own tree.
+        Map<RowKey.Snapshot, Boolean> snapshots = new LinkedHashMap<>();
+        SettingsRows.snapshots(first, mount).forEach((key, record) -> snapshots.put(key, record.fixed() != null));
+        drafts.forEach(
+                draft -> snapshots.putIfAbsent(new RowKey.Snapshot(mount, draft.inode(), draft.baseVersion()), true));
         Map<Long, Long> trees = horizons.find(first, mount).orElse(HorizonRecord.FIRST).trees();
         Map<Long, Long> ofTrees = new HashMap<>();
         NavigableMap<Long, Long> ofVersions = new TreeMap<>();
@@ -51,7 +56,7 @@ public final class HeldBlobSizes {
         }
         return snapshots.entrySet().stream().map(one -> {
             long version = one.getKey().version();
-            boolean isTree = one.getValue().fixed() != null
+            boolean isTree = one.getValue()
                     && trees.getOrDefault(version, HorizonRecord.WHOLE_MOUNT) != HorizonRecord.WHOLE_MOUNT;
             return new SnapshotRetention.Space(one.getKey().root(), version,
                     (isTree ? ofTrees : ofVersions).getOrDefault(version, 0L));

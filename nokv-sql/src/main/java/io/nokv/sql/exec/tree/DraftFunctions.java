@@ -2,6 +2,7 @@ package io.nokv.sql.exec.tree;
 
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.HeldSpace;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
@@ -13,6 +14,7 @@ import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.sql.catalog.DraftColumns.DraftRow;
+import io.nokv.sql.catalog.DraftColumns.ListedDraft;
 import io.nokv.sql.catalog.DraftColumns.PathDiffRow;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
@@ -95,9 +97,13 @@ final class DraftFunctions {
                 to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick()));
     }
 
-    static List<DraftRow> list(Execution x) {
-        return x.namespace().mounts().stream().flatMap(mount -> x.namespace().drafts().list(mount.name()).stream())
-                .map(draft -> row(x, draft)).toList();
+    static List<ListedDraft> list(Execution x) {
+        return x.namespace().mounts().stream().flatMap(mount -> {
+            HeldSpace rows = new HeldSpace(x.namespace(), mount.name());
+            HeldSpace blobs = HeldSpace.ofBlobs(x.namespace(), mount.name());
+            return x.namespace().drafts().list(mount.name()).stream()
+                    .map(draft -> new ListedDraft(row(x, draft), rows, blobs));
+        }).toList();
     }
 
     private static DraftRow row(Execution x, DraftInfo draft) {

@@ -95,6 +95,42 @@ class SpreadBackupTest {
         }
     }
 
+    @Test
+    void draftsAndFixedSnapshotsSurviveTheRestoreOfACluster() throws Exception {
+        String drafts = "SELECT draft_path || origin_path || base_version FROM DRAFTS()";
+        String files = "SELECT name || '=' || size FROM READDIRPLUS('/ds') ORDER BY name";
+        List<String> expected;
+        try (TestCluster cluster = new TestCluster(directory.resolve("old"))) {
+            cluster.awaitReady();
+            for (String statement : List.of("INSERT INTO files (path, size) VALUES ('/ds/a', 1), ('/ds/b', 2)",
+                    "SELECT * FROM SNAPSHOT_SUBTREE('/ds', label => 'v1', fixed => TRUE, message => 'first')",
+                    "SELECT * FROM CREATE_DRAFT('/ds', '/work')",
+                    "UPDATE files SET size = 10 WHERE path = '/work/a'", "DELETE FROM files WHERE path = '/work/b'",
+                    "INSERT INTO files (path, size) VALUES ('/ds/c', 3)")) {
+                ClusterChecks.execute(cluster.node(1), statement);
+            }
+            cluster.split("default", "/work");
+            expected = ClusterChecks.query(ClusterChecks.url(cluster.node(1)), drafts);
+            backUp(cluster.node(2));
+        }
+        try (TestCluster cluster = TestCluster.stopped(directory.resolve("new"), 3)) {
+            restoreAndStart(cluster);
+            cluster.awaitReady();
+            String url = ClusterChecks.url(cluster.node(3));
+            assertEquals(List.of(expected.getFirst()), ClusterChecks.query(url, drafts));
+            assertEquals(List.of("2"), ClusterChecks.query(url, "SELECT changes FROM MERGE_DRAFT('/work')"));
+            assertEquals(List.of("a=10", "c=3"), ClusterChecks.query(url, files));
+
+            assertEquals(List.of("v1 /ds first"),
+                    ClusterChecks.query(url, "SELECT label || ' ' || path || ' ' || message FROM snapshots WHERE fixed"));
+            assertTrue(CapturedRun.of("snapshot", "create", "/ds", "--label", "v1", "--addr", cluster.node(1).grpcAddress())
+                    .expect(ExitCode.FAILED).err().contains("ALREADY_EXISTS"));
+            ClusterChecks.execute(cluster.node(1), "SELECT * FROM ROLLBACK_PATH('/ds', 'v1')");
+            assertEquals(List.of("a=1", "b=2"), ClusterChecks.query(url, files));
+            assertClean("--addr", cluster.node(2).grpcAddress());
+        }
+    }
+
     private void restoreAndStart(TestCluster cluster) throws IOException {
         for (int id : cluster.founderIds()) {
             Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -163,6 +164,8 @@ class MixedClusterTest {
                 message = assertThrows(SQLException.class, () -> execute(cluster, text)).getMessage();
                 assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
             }
+            message = assertThrows(NamespaceException.class, () -> draft(upgraded, directory)).getMessage();
+            assertTrue(message.contains("a draft requires release 0.5.0"), message);
             if (release.version().equals("0.4.0")) {
                 assertNotEquals(0,
                         upgraded.sources().change(MOUNT, mkdir(upgraded, "followed" + node), CLAIM).lease().token());
@@ -177,6 +180,7 @@ class MixedClusterTest {
                 return false;
             }
         });
+        assertEquals(List.of(draft(upgraded, directory)), upgraded.drafts().list(MOUNT));
         for (String text : TABLE_STATEMENTS) {
             execute(cluster, text);
         }
@@ -188,6 +192,10 @@ class MixedClusterTest {
                 Statement statement = connection.createStatement()) {
             statement.execute(text);
         }
+    }
+
+    private static DraftInfo draft(Namespace namespace, long origin) {
+        return namespace.drafts().create(MOUNT, origin, 0, ROOT, FileName.of("draft"), _ -> {});
     }
 
     private static SnapshotInfo fix(Namespace namespace, long directory) {
