@@ -5,6 +5,7 @@ import http.server
 import importlib.util
 import os
 import socket
+import ssl
 import subprocess
 import sys
 import threading
@@ -87,6 +88,34 @@ class S3LocationTest(FileSystemCase):
         self.assertEqual((old, ["GET"] * 2), (fs.cat_file(path), server.methods))
         for server.data in (old + b"more", old[:8], old[:3]):
             self.assertReason("CONTENT_CHANGED", fs.cat_file, path, 5)
+
+    def test_the_shortcut_verifies_the_certificate(self):
+        data, path, authority = os.urandom(300_000), self.root + "/f", os.environ["NOKV_CA_FILE"]
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), OneObject)
+        server.data, server.methods, server.slowdowns, server.wrong_checksums = data, [], 0, 0
+
+        def accept():
+            tls, name = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), os.path.join(os.path.dirname(authority), server.certificate)
+            tls.load_cert_chain(name + ".crt", name + ".key")
+            connection, address = server.socket.accept()
+            connection.settimeout(120)
+            return tls.wrap_socket(connection, server_side=True), address
+
+        server.get_request = accept
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        fs = self.filesystem(locations={"s3": {"key": "dummy", "secret": "dummy", "client_kwargs": {
+            "endpoint_url": f"https://127.0.0.1:{server.server_port}", "region_name": "us-east-1", "verify": authority}}})
+        CLIENT.put(self.top + "/f", Content.of_location("s3://bucket/key", len(data)))
+        for wrong in ("elsewhere", "stranger"):
+            server.certificate, server.methods = "server", []
+            self.assertEqual(data, fs.cat_file(path))
+            with mock.patch("aiobotocore.client.AioBaseClient._make_api_call", side_effect=AssertionError("botocore was called")):
+                self.assertEqual(data, fs.cat_file(path))
+                server.certificate = wrong
+                self.assertIn("botocore was called", str(self.assertReason("IO_ERROR", fs.cat_file, path)))
+            self.assertEqual(["GET"] * 2, server.methods)
 
 
 # The garbage collector of each child runs on its event loop, as it can in a DataLoader's worker. A child ends like such a worker, or like a program.

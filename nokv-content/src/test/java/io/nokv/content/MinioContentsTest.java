@@ -6,11 +6,14 @@ import static io.nokv.content.ContentDatabase.createFile;
 import static io.nokv.content.ContentDatabase.snapshot;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.content.store.BlobStore;
+import io.nokv.content.store.S3Objects;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
@@ -19,7 +22,9 @@ import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.testing.Minio;
 import io.nokv.testing.Tier;
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
 /** A blob store and pinned locations in MinIO. */
@@ -104,6 +110,31 @@ class MinioContentsTest {
             files.namespace().apply(Change.unlink(files.mount(), EntryPath.of("/large")), null);
             database.assertBlobsLeft(files, 1);
         }
+    }
+
+    @Test
+    void afterTheFirstReadOfABucketTheShortcutReadsAnyKeyAndLeavesFailuresToTheSdk() throws IOException {
+        s3.createBucket(bucket -> bucket.bucket("shortcut"));
+        s3.putBucketVersioning(request -> request.bucket("shortcut")
+                .versioningConfiguration(versioning -> versioning.status(BucketVersioningStatus.ENABLED)));
+        byte[] bytes = bytes(1, 100_000);
+        byte[] into = new byte[bytes.length - 5];
+        put("shortcut", "first", bytes);
+        assertNull(clients.tryRead("shortcut", "first", null, 5, into));
+        S3Objects.read(clients, "shortcut", "first", null, 5, into);
+        for (String key : List.of("plain", "a b+c%41", "dir/é~=&#?*")) {
+            PutObjectResponse written = put("shortcut", key, bytes);
+            put("shortcut", key, bytes(2, bytes.length));
+            Arrays.fill(into, (byte) 0);
+            GetObjectResponse response = clients.tryRead("shortcut", key, written.versionId(), 5, into);
+            assertEquals(List.of("bytes 5-99999/100000", written.eTag(), written.versionId()),
+                    List.of(response.contentRange(), response.eTag(), response.versionId()));
+            assertArrayEquals(Arrays.copyOfRange(bytes, 5, bytes.length), into);
+        }
+        assertThrows(EOFException.class, () -> S3Objects.read(clients, "shortcut", "first", null, 6, into));
+        S3Objects.read(clients, "shortcut", "first", null, 5, into);
+        assertNotNull(clients.tryRead("shortcut", "first", null, 0, new byte[1]));
+        assertThrows(NoSuchFileException.class, () -> S3Objects.read(clients, "shortcut", "missing", null, 0, into));
     }
 
     @Test

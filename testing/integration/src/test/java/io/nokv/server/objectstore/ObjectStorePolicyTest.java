@@ -16,6 +16,7 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
+import io.nokv.content.store.S3Objects;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
@@ -36,6 +37,7 @@ import io.nokv.server.tls.Certificates;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
+import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Minio;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -62,6 +64,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -205,6 +209,11 @@ class ObjectStorePolicyTest {
         send("PUT", object, 200);
         proxy.inject("GET .*/blobs/../", EVERY_FAULT);
         assertArrayEquals(BYTES, send("GET", object, 200));
+        // After a success, the shortcut for reads meets the fault.
+        for (Fault fault : Fault.values()) {
+            proxy.inject("GET .*/blobs/../", List.of(fault));
+            assertArrayEquals(BYTES, send("GET", object, 200));
+        }
         proxy.assertAllInjected();
     }
 
@@ -314,6 +323,34 @@ class ObjectStorePolicyTest {
                 .err(), "cannot read the certificates");
         for (String command : List.of("import BUCKET/in", "backup BUCKET/backups", "blobs claim", "blobs check")) {
             run(command + " --addr SERVER --requester-pays", "--ca-bundle", authority).expect(0);
+        }
+    }
+
+    private S3Proxy proxyWithCertificate(String name, int port) throws IOException {
+        ServerTls tls = ServerTls.open(Certificates.of(name), List::of);
+        opened.register(tls);
+        S3Proxy secure = new S3Proxy(minio.endpoint(), proxy.credentials(), tls.operators().context(), port);
+        secure.requireRequesterPays();
+        return secure;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"renewed, true", "elsewhere, false", "stranger, false"})
+    void theShortcutForReadsVerifiesTheCertificateAndPaysForRequests(String certificate, boolean isValid)
+            throws Exception {
+        byte[] into = new byte[BYTES.length];
+        try (HeldPorts port = new HeldPorts(1);
+                S3Clients clients = S3Clients.open(new S3Settings(URI.create("https://127.0.0.1:" + port.get(0)),
+                        Minio.REGION, proxy.credentials(), null, false).withCaBundle(Certificates.file("ca.crt"))
+                        .withRequesterPays(true))) {
+            try (S3Proxy _ = proxyWithCertificate("server", port.get(0))) {
+                S3Objects.read(clients, bucket, "in/a", null, 0, new byte[1]);
+            }
+            try (S3Proxy next = proxyWithCertificate(certificate, port.get(0))) {
+                assertEquals(isValid, clients.tryRead(bucket, "in/a", null, 0, into) != null);
+                assertEquals(isValid ? 1 : 0, next.requests());
+                assertArrayEquals(isValid ? BYTES : new byte[BYTES.length], into);
+            }
         }
     }
 

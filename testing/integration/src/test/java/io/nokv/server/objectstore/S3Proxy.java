@@ -74,10 +74,14 @@ final class S3Proxy implements AutoCloseable {
 
     /** @param tls null for plain HTTP */
     S3Proxy(URI minio, Path credentials, SSLContext tls) throws IOException {
+        this(minio, credentials, tls, 0);
+    }
+
+    S3Proxy(URI minio, Path credentials, SSLContext tls, int port) throws IOException {
         this.minio = minio;
         this.credentials = credentials;
         publishKey();
-        InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         server = tls == null ? HttpServer.create(loopback, 0) : HttpsServer.create(loopback, 0);
         if (server instanceof HttpsServer secure) {
             secure.setHttpsConfigurator(new HttpsConfigurator(tls));
