@@ -63,6 +63,14 @@ final class ContentPrimitive {
         return w.change().changesBytes() ? content.withoutStaleEtag(b, after) : after;
     }
 
+    /** Gives a new file a content that has no rows of extents. Returns whether the file has a content row now. */
+    static boolean create(MountChanges m, long inode, ContentRecord content) {
+        ExtentEdit edit = new ExtentEdit(m.changes.shared.blobs, m.txn, m.changes.anchors,
+                new StoredContent(m.txn, m.mount, inode, ContentRecord.NONE));
+        content.extents().forEach(edit::insert);
+        return edit.finish(content);
+    }
+
     /** Adapts the content of a file to the size of {@code after}, and returns that body with the resulting flags. */
     static InodeBody resize(MountChanges m, long inode, InodeBody before, InodeBody after) {
         if (!before.hasContent() || after.size() == before.size()) {

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
+import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
@@ -20,6 +21,8 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Create. Parent missing: NOT_FOUND; parent of another type: NOT_A_DIRECTORY; name present: ALREADY_EXISTS. Writes the
@@ -34,7 +37,7 @@ public final class CreatePrimitive {
     public static MutationResult apply(MountChanges m, Mutation.Create c) {
         FoundDirectory parent = m.reads.requireDirectory(c.parent());
         Effects effects = new Effects(m).knowing(c.parent(), parent.state());
-        MutationResult result = create(m, c, parent, effects);
+        MutationResult result = create(m, c, null, parent, effects);
         effects.write();
         return result;
     }
@@ -42,16 +45,18 @@ public final class CreatePrimitive {
     /**
      * Creates files in one directory, and updates its counters once.
      *
+     * @param contents returns the content of a new file, which has that size and no rows of extents, or null for none
      * @throws ArithmeticException if the sum of the sizes overflows
      */
-    static List<MutationResult> applyAll(MountChanges m, List<Mutation.Create> creates) {
+    static List<MutationResult> applyAll(MountChanges m, List<Mutation.Create> creates,
+            IntFunction<@Nullable ContentRecord> contents) {
         long directory = creates.getFirst().parent();
         FoundDirectory parent = m.reads.requireDirectory(directory);
         Effects effects = new Effects(m).knowing(directory, parent.state());
         List<MutationResult> results = new ArrayList<>(creates.size());
         long bytes = 0;
         for (Mutation.Create create : creates) {
-            MutationResult result = create(m, create, parent, effects);
+            MutationResult result = create(m, create, contents.apply(results.size()), parent, effects);
             results.add(result);
             bytes = Math.addExact(bytes, result.entry().attributes().size());
             // A cluster must not claim this number again after a change of leader.
@@ -61,7 +66,8 @@ public final class CreatePrimitive {
         return results;
     }
 
-    private static MutationResult create(MountChanges m, Mutation.Create c, FoundDirectory parent, Effects effects) {
+    private static MutationResult create(MountChanges m, Mutation.Create c, @Nullable ContentRecord content,
+            FoundDirectory parent, Effects effects) {
         if (m.hasEntry(c.parent(), parent, c.name())) {
             throw exists(m, c.parent(), c.name());
         }
@@ -69,6 +75,9 @@ public final class CreatePrimitive {
         boolean directory = n.type() == FileType.DIRECTORY;
         long inode = m.newInode(directory, c.parent(), parent.state());
         InodeBody body = body(n, m.nowNs(), m.storable(n.facts()));
+        if (content != null) {
+            body = body.withContent(ContentPrimitive.create(m, inode, content));
+        }
         m.txn.insert(Keys.dentry(m.mount, c.parent(), c.name()),
                 new DentryRecord.Embedded(inode, body).encode(c.parent()));
         m.txn.insert(Keys.inode(m.mount, inode), InodeRecord.Located.of(c.parent(), c.name(), body).encode());

@@ -8,10 +8,13 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.exec.read.SiblingRows;
+import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,13 +113,33 @@ public final class SiblingBatch {
                 && first.mount().equals(next.mount());
     }
 
-    /** Returns null if the steps must be applied one by one. The transaction is then unchanged. */
+    /**
+     * Creates files in one directory together with their contents, so that no row is written twice. The directory may be in the trash.
+     *
+     * @param contents returns the content for an index of {@code creates}, which has no rows of extents, or null for none
+     * @return null if the files must be created one by one. The transaction is then unchanged
+     */
+    public static @Nullable List<MutationResult> tryCopy(ChangeSet changes, List<Mutation.Create> creates,
+            IntFunction<@Nullable ContentRecord> contents) {
+        return tryApply(changes, () -> create(changes, checked(creates, Mutation.Create.class), contents));
+    }
+
     private static @Nullable List<MutationResult> tryApply(ChangeSet changes, List<? extends Operation> batch) {
+        return tryApply(changes, () -> {
+            if (batch.getFirst() instanceof Mutation.Create first) {
+                List<Mutation.Create> creates = checked(batch, Mutation.Create.class);
+                changes.requireOutsideTrash(first.mount(), first.parent());
+                return create(changes, creates, _ -> null);
+            }
+            return setXattrs(changes, checked(batch, Mutation.SetXattr.class));
+        });
+    }
+
+    /** Returns null if the steps must be applied one by one. The transaction is then unchanged. */
+    private static @Nullable List<MutationResult> tryApply(ChangeSet changes, Supplier<List<MutationResult>> batch) {
         ChangeSet.Mark before = changes.beginChange();
         try {
-            List<MutationResult> results = batch.getFirst() instanceof Mutation.Create
-                    ? create(changes, checked(batch, Mutation.Create.class))
-                    : setXattrs(changes, checked(batch, Mutation.SetXattr.class));
+            List<MutationResult> results = batch.get();
             changes.requireNotTooLarge();
             changes.txn.addsData();
             return results;
@@ -139,12 +162,12 @@ public final class SiblingBatch {
         return mutations;
     }
 
-    private static List<MutationResult> create(ChangeSet changes, List<Mutation.Create> creates) {
+    private static List<MutationResult> create(ChangeSet changes, List<Mutation.Create> creates,
+            IntFunction<@Nullable ContentRecord> contents) {
         Mutation.Create first = creates.getFirst();
-        changes.requireOutsideTrash(first.mount(), first.parent());
         MountChanges m = changes.on(first.mount());
         new AuthorityFence(m, CallContext.current().era()).admit(first);
-        return CreatePrimitive.applyAll(m, creates);
+        return CreatePrimitive.applyAll(m, creates, contents);
     }
 
     private static List<MutationResult> setXattrs(ChangeSet changes, List<Mutation.SetXattr> sets) {

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
@@ -22,6 +23,7 @@ import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a tree as it was at one version, as new inodes. The copy is built in the trash and gets its name in one step when it is complete. If the
@@ -55,6 +58,8 @@ public final class SubtreeClone {
     private static final long XATTR_ROW_BYTES = 1_024;
     /** The extents of a large file that are copied in one transaction. */
     private static final int EXTENTS = 4_000;
+    /** The files of one directory that are created in one step. */
+    private static final int SIBLINGS = 250;
     private static final int MODE = 0700;
 
     /** A directory that is being copied. */
@@ -290,8 +295,12 @@ public final class SubtreeClone {
             BatchSetup.before(changes, expected);
             BlobReferences.prefetch(changes.on(mount).reads,
                     contents.values().stream().flatMap(content -> content.record().extents().stream()));
-            for (Item item : some) {
-                copy(changes, item);
+            for (int first = 0, end; first < some.size(); first = end) {
+                end = endOfPlainFiles(some, first);
+                List<Item> batch = some.subList(first, end);
+                if (batch.size() == 1 || !tryCopyPlainFiles(changes, batch)) {
+                    batch.forEach(item -> copy(changes, item));
+                }
                 ports.scheduler().makeWay();
             }
             QuotaCheck.requireNetGrowthFits(changes.on(mount), 1);
@@ -300,6 +309,45 @@ public final class SubtreeClone {
         linked.keep();
         large.forEach(this::copyExtents);
         copied += some.size();
+    }
+
+    /** Returns the end of the plain files of one directory that start at {@code first}, or the next index if there are none. */
+    private int endOfPlainFiles(List<Item> items, int first) {
+        int end = first;
+        while (end < items.size() && end - first < SIBLINGS && items.get(end).in == items.get(first).in
+                && isPlainFile(items.get(end))) {
+            end++;
+        }
+        return Math.max(end, first + 1);
+    }
+
+    /** Returns whether an item is a regular file with one name and no rows of extents. */
+    private boolean isPlainFile(Item item) {
+        if (item.entry == null || item.entry.attributes().type() != FileType.FILE
+                || item.entry.attributes().linkCount() != 1) {
+            return false;
+        }
+        ContentRecord content = contentOf(item);
+        return content == null || !content.isPaged();
+    }
+
+    private @Nullable ContentRecord contentOf(Item file) {
+        StoredContent content = contents.get(file.entry.inode());
+        return content == null ? null : content.record();
+    }
+
+    /** Returns false if the files must be copied one by one. */
+    private boolean tryCopyPlainFiles(ChangeSet changes, List<Item> files) {
+        List<MutationResult> created = SiblingBatch.tryCopy(changes,
+                files.stream().map(file -> new Mutation.Create(mount, file.in.copy, file.entry.name(),
+                        copyOf(file.entry.attributes(), changes.nowNs))).toList(),
+                i -> contentOf(files.get(i)));
+        for (int i = 0; created != null && i < files.size(); i++) {
+            if (files.get(i).mayHaveXattrs) {
+                copyXattrs(changes, files.get(i).entry.inode(), created.get(i).entry().inode());
+            }
+        }
+        return created != null;
     }
 
     private void copyExtents(long inode, ContentCopy copy) {
@@ -369,10 +417,14 @@ public final class SubtreeClone {
                 copyOf(a, changes.nowNs)))
                 .entry().inode();
         if (mayHaveXattrs) {
-            for (Xattr xattr : from.reads.xattrs(a.inode())) {
-                changes.apply(new Mutation.SetXattr(mount, made, xattr.name(), xattr.value(), Mutation.XattrMode.ANY));
-            }
+            copyXattrs(changes, a.inode(), made);
         }
         return made;
+    }
+
+    private void copyXattrs(ChangeSet changes, long source, long copy) {
+        for (Xattr xattr : from.reads.xattrs(source)) {
+            changes.apply(new Mutation.SetXattr(mount, copy, xattr.name(), xattr.value(), Mutation.XattrMode.ANY));
+        }
     }
 }
