@@ -31,7 +31,7 @@ import java.util.List;
 /** A large tree with a draft, whose changes are merged in rounds. Each method that is measured returns its seconds. Not thread-safe. */
 final class DraftedTree {
     private static final String MOUNT = "default";
-    private static final int FILES_PER_DIRECTORY = 1_000;
+    private static final int DIRECTORIES = 1_000;
     private static final int CHANGES_PER_TRANSACTION = 1_000;
 
     private final int files;
@@ -45,8 +45,8 @@ final class DraftedTree {
         this.files = files;
     }
 
-    private static String key(int file) {
-        return "shard-" + file / FILES_PER_DIRECTORY + "/image-" + file + ".jpg";
+    private String key(int file) {
+        return "shard-" + (long) file * DIRECTORIES / files + "/image-" + file + ".jpg";
     }
 
     private static long size(int file) {
