@@ -138,7 +138,8 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             merging[round] = tree.diffAndMerge(client, changes);
             Duration cpu = server.cpuTime().minus(before);
             listing[round] = tree.listOrigin(client);
-            System.out.printf(Locale.ROOT, "diff and merge: %.2f s with %.2f s of the server's CPU time, listing: %.2f s%n",
+            System.out.printf(Locale.ROOT,
+                    "diff and merge: %.2f s with %.2f s of the server's CPU time, listing: %.2f s%n",
                     merging[round], cpu.toMillis() / 1e3, listing[round]);
         }
         int rounds = Math.min(merges, MEDIAN_ROUNDS);
@@ -167,7 +168,8 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     }
 
     private static String cell(Epochs.Result result) {
-        return String.format(Locale.ROOT, "%.2f s%s", result.seconds(), result.isExtrapolated() ? ", extrapolated" : "");
+        return String.format(Locale.ROOT, "%.2f s%s", result.seconds(),
+                result.isExtrapolated() ? ", extrapolated" : "");
     }
 
     private void add(String title, double nokvSeconds, double peerSeconds) {

@@ -72,7 +72,8 @@ class DraftCommandsTest {
         data = "restored";
         output("restore " + directory.resolve("backup"));
 
-        assertTrue(output("draft list").matches("(?s).* held_bytes held_blob_bytes\\s.*default /work /ds .* \\d+ 0\\s.*"));
+        assertTrue(
+                output("draft list").matches("(?s).* held_bytes held_blob_bytes\\s.*default /work /ds .* \\d+ 0\\s.*"));
         assertEquals(List.of("/work"), sql("SELECT draft_path FROM DRAFTS() WHERE held_bytes >= held_blob_bytes"));
         assertTrue(run("doctor").out().contains("mount default has 1 draft, whose base keeps the version of"));
         String diff = output("draft diff /work");

@@ -95,7 +95,8 @@ final class RangeSigner {
     byte[] request(String path, String query, String range) throws GeneralSecurityException {
         String signature = "";
         if (key != null) {
-            String canonical = "GET\n" + path + "\n" + query + "\nhost:" + host + "\nrange:" + range + "\n" + canonicalEnd;
+            String canonical = "GET\n" + path + "\n" + query + "\nhost:" + host + "\nrange:" + range + "\n"
+                    + canonicalEnd;
             HexFormat hex = HexFormat.of();
             String hash = hex.formatHex(MessageDigest.getInstance("SHA-256").digest(canonical.getBytes(UTF_8)));
             signature = authorization + hex.formatHex(hmac(key, signedStart + hash)) + "\r\n";

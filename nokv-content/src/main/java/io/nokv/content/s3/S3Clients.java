@@ -90,7 +90,8 @@ public final class S3Clients implements AutoCloseable {
     /** Returns the proxy of the system properties or the environment, which does not apply to a service on this machine. */
     private static ProxyConfiguration proxy(@Nullable URI endpoint) {
         return endpoint != null && String.valueOf(endpoint.getHost()).matches("localhost|127\\.[\\d.]+|\\[::1]")
-                ? ProxyConfiguration.builder().useSystemPropertyValues(false).useEnvironmentVariablesValues(false).build()
+                ? ProxyConfiguration.builder().useSystemPropertyValues(false).useEnvironmentVariablesValues(false)
+                        .build()
                 : ProxyConfiguration.builder().build();
     }
 

@@ -122,8 +122,10 @@ class SpreadBackupTest {
             assertEquals(List.of("a=10", "c=3"), ClusterChecks.query(url, files));
 
             assertEquals(List.of("v1 /ds first"),
-                    ClusterChecks.query(url, "SELECT label || ' ' || path || ' ' || message FROM snapshots WHERE fixed"));
-            assertTrue(CapturedRun.of("snapshot", "create", "/ds", "--label", "v1", "--addr", cluster.node(1).grpcAddress())
+                    ClusterChecks.query(url,
+                            "SELECT label || ' ' || path || ' ' || message FROM snapshots WHERE fixed"));
+            assertTrue(CapturedRun
+                    .of("snapshot", "create", "/ds", "--label", "v1", "--addr", cluster.node(1).grpcAddress())
                     .expect(ExitCode.FAILED).err().contains("ALREADY_EXISTS"));
             ClusterChecks.execute(cluster.node(1), "SELECT * FROM ROLLBACK_PATH('/ds', 'v1')");
             assertEquals(List.of("a=1", "b=2"), ClusterChecks.query(url, files));
