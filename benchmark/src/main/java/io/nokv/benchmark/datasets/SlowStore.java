@@ -59,6 +59,7 @@ final class SlowStore implements AutoCloseable {
     record Traffic(int requests, int connections, int peak) {}
 
     /** @param headers lines that each end with CRLF */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Response(int status, String headers, byte[] body) {}
 
     private record Sample(int index, String etag) {}

@@ -63,6 +63,7 @@ public final class MountChanges {
     private boolean directoriesMoved;
     /** The remote reads of a transaction with many steps; null otherwise. */
     private RemoteReads batched;
+    private @Nullable String removalPrefix;
 
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
     private @Nullable BoundedCache<Long, Boolean> emptyInStore;
@@ -405,6 +406,14 @@ public final class MountChanges {
         boolean checksTrash = !changes.isReclaiming() && (changesTrash() || !changes.shared.trash.isEmpty(reads));
         return new RowPrefetch(reads).openFiles(hasSessions())
                 .ancestors(checksTrash || quotas().hasScopesBelowRoot() || !authorities().isEmpty())
-                .removalPrefix(() -> RemoveSubtreePrimitive.namePrefix(nowNs()).getBytes(StandardCharsets.UTF_8));
+                .removalPrefix(() -> removalPrefix().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the start of the names of the trash directories that this transaction creates. */
+    String removalPrefix() {
+        if (removalPrefix == null) {
+            removalPrefix = RemoveSubtreePrimitive.namePrefix(nowNs());
+        }
+        return removalPrefix;
     }
 }

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 
 /**
  * RemoveSubtree: moves the entry into a directory of its own in the trash, where it keeps its name. That directory is named by the time and
@@ -57,13 +59,14 @@ public final class RemoveSubtreePrimitive {
         if (r.parent() == Inodes.TRASH) {
             name = free(m, root, r.name().escaped());
         } else {
-            into = CreatePrimitive.apply(m,
+            Entry holder = CreatePrimitive.apply(m,
                     new Mutation.Create(r.mount(), root,
-                            free(m, root, name(m.nowNs(), found.inode()) + (keep ? DISPLACED : "")),
+                            free(m, root, m.removalPrefix() + found.inode() + (keep ? DISPLACED : "")),
                             NewInode.directory(MODE)))
-                    .entry().inode();
+                    .entry();
+            into = holder.inode();
             if (restorable) {
-                rememberPlace(m, r, into);
+                rememberPlace(m, r, holder);
             }
         }
         RenamePrimitive.apply(m, new Mutation.Rename(r.mount(), r.parent(), r.name(), r.mount(), into, name,
@@ -99,13 +102,12 @@ public final class RemoveSubtreePrimitive {
         return free;
     }
 
-    private static void rememberPlace(MountChanges m, Mutation.RemoveSubtree r, long into) {
-        XattrPrimitive.set(m, new Mutation.SetXattr(r.mount(), into, Namespace.REMOVED_FROM_INODE,
-                Long.toString(r.parent()).getBytes(StandardCharsets.US_ASCII), Mutation.XattrMode.ANY));
+    private static void rememberPlace(MountChanges m, Mutation.RemoveSubtree r, Entry holder) {
+        Xattr parent = new Xattr(Namespace.REMOVED_FROM_INODE,
+                Long.toString(r.parent()).getBytes(StandardCharsets.US_ASCII));
         byte[] place = m.reads.pathOf(r.parent());
-        if (place.length <= NamespaceLimits.MAX_XATTR_BYTES) {
-            XattrPrimitive.set(m, new Mutation.SetXattr(r.mount(), into, Namespace.REMOVED_FROM, place,
-                    Mutation.XattrMode.ANY));
-        }
+        XattrPrimitive.initialize(m, holder, place.length <= NamespaceLimits.MAX_XATTR_BYTES
+                ? List.of(parent, new Xattr(Namespace.REMOVED_FROM, place))
+                : List.of(parent));
     }
 }

@@ -86,6 +86,19 @@ public final class XattrPrimitive {
         return results;
     }
 
+    /** Sets attributes other than ACLs on a directory that this change has just created. The rows and events are those of single steps. */
+    static void initialize(MountChanges m, Entry directory, List<Xattr> xattrs) {
+        long inode = directory.inode();
+        InodeBody body = ((DentryRecord.Embedded) m.reads.requireDentry(directory.parent(), directory.name()).record())
+                .body().withXattrs(true);
+        for (int i = 0; i < xattrs.size(); i++) {
+            writeXattr(m, new Mutation.SetXattr(m.reads.mountName, inode, xattrs.get(i).name(), xattrs.get(i).value(),
+                    Mutation.XattrMode.ANY), xattrs.subList(0, i));
+            writeDentry(m, directory.parent(), directory.name(), inode, body);
+            m.event(WatchEvent.Kind.CHANGED, inode, null, inode);
+        }
+    }
+
     private static MutationResult put(MountChanges m, Mutation.SetXattr s, SiblingFiles.File file) {
         List<Xattr> stored = file.xattrs == null ? m.reads.storedXattrs(s.inode()) : file.xattrs;
         writeXattr(m, s, stored);

@@ -59,6 +59,12 @@ public record StoredContent(View view, long mount, long inode, ContentRecord rec
                 .toList();
     }
 
+    /** Reads a content row without the inode. A missing inode has the kind NONE. */
+    public static StoredContent ofRow(NamespaceReads reads, long inode) {
+        byte[] key = ContentKeys.content(reads.mount, inode);
+        return of(reads, inode, key, reads.view.get(key));
+    }
+
     static StoredContent of(NamespaceReads reads, long inode, byte[] key, byte @Nullable [] row) {
         return new StoredContent(reads.view, reads.mount, inode,
                 row == null ? ContentRecord.NONE : NamespaceReads.decoded(key, row, ContentRecord::decode));
@@ -135,7 +141,8 @@ public record StoredContent(View view, long mount, long inode, ContentRecord rec
         return record.kind() == that.kind() && record.checksum().equals(that.checksum())
                 && record.location().equals(that.location()) && Arrays.equals(record.data(), that.data())
                 && record.versionId().equals(that.versionId()) && record.etag().equals(that.etag())
-                && referToSameBytes(iterator(0, Long.MAX_VALUE), other.iterator(0, Long.MAX_VALUE));
+                && ((!record.isPaged() && !that.isPaged() && record.extents().equals(that.extents()))
+                        || referToSameBytes(iterator(0, Long.MAX_VALUE), other.iterator(0, Long.MAX_VALUE)));
     }
 
     /** Returns whether two lists map the same offsets to the same bytes of blobs, however they are divided into extents. */

@@ -127,7 +127,7 @@ record TreeNode(TreeNode.Reader reader, Entry entry, boolean mayHaveXattrs, bool
     StoredContent content() {
         NamespaceReads reads = reader.reads;
         return mayHaveContent && attributes().type() == FileType.FILE
-                ? StoredContent.ofAll(reads, List.of(inode())).getFirst()
+                ? StoredContent.ofRow(reads, inode())
                 : new StoredContent(reads.view, reads.mount, inode(), ContentRecord.NONE);
     }
 
