@@ -25,8 +25,8 @@ public final class PathDifferences implements Rows<Difference> {
      * @param end runs when this is closed
      */
     public PathDifferences(TreeSide before, TreeSide after, TxnRunner runner, LongConsumer progress, Runnable end) {
-        TreeNode was = new TreeNode.Reader(before.reads).inode(before.top());
-        TreeNode is = new TreeNode.Reader(after.reads).inode(after.top());
+        TreeNode was = new TreeNode.Reader(CachingView.around(before.reads)).inode(before.top());
+        TreeNode is = new TreeNode.Reader(CachingView.around(after.reads)).inode(after.top());
         this.comparison = new PathComparison(new Pair(TreePath.TOP, null, was, is),
                 ChangedEntries.between(was, is, runner, progress), () -> progress.accept(0));
         this.end = end;

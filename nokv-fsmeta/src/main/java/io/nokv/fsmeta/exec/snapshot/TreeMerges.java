@@ -125,7 +125,7 @@ public final class TreeMerges {
         runner.awaitDurable();
         View view = options.version() == 0 ? runner.latest() : runner.viewAt(options.version());
         try (History.Retention _ = runner.history().retain(view.version(), "merge"); Work work = new Work(progress)) {
-            NamespaceReads reads = mounts.reads(view, mount);
+            NamespaceReads reads = CachingView.around(mounts.reads(view, mount));
             requireNotBeforeBase(DraftTable.require(mounts.reads(runner.latest(), mount), draft).info(),
                     options.version());
             TreeNode source = new TreeNode.Reader(reads).inode(draft);
@@ -153,7 +153,7 @@ public final class TreeMerges {
             Work work) {
         String mount = source.reader().reads().mountName;
         long reviewed = source.reader().reads().view.version();
-        NamespaceReads now = mounts.reads(runner.viewAt(version), mount);
+        NamespaceReads now = CachingView.around(mounts.reads(runner.viewAt(version), mount));
         DraftTable.Row row = DraftTable.require(now, source.inode());
         DraftInfo draft = row.info();
         requireNotBeforeBase(draft, options.version());
@@ -165,7 +165,7 @@ public final class TreeMerges {
         work.memory.close();
         try (History.Retention _ = runner.history().retain(draft.baseVersion(), "merge");
                 History.Retention _ = runner.history().retain(version, "merge")) {
-            NamespaceReads then = mounts.reads(runner.viewAt(draft.baseVersion()), mount);
+            NamespaceReads then = CachingView.around(mounts.reads(runner.viewAt(draft.baseVersion()), mount));
             TreeNode base = new TreeNode.Reader(then).inode(draft.inode());
             TreeNode target = new TreeNode.Reader(now, key -> check(changes, key)).inode(draft.origin());
             ChangedEntries changed = ChangedEntries.between(base, source, runner, work);
