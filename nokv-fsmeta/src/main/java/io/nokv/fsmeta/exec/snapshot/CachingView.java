@@ -28,7 +28,7 @@ final class CachingView extends ForwardingView {
         this.view = view;
     }
 
-    /** Returns reads of the same version, which the caller must retain. A cluster's view has its own cache, and is left as it is. */
+    /** Returns reads of the same version, which the caller must retain. A cluster's view is left as it is, because it prefetches. */
     static NamespaceReads around(NamespaceReads reads) {
         return reads.view.remote() != null
                 ? reads
