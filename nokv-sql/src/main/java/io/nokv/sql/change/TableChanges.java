@@ -4,11 +4,14 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.scan.TempScan;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.table.Constraints;
 import io.nokv.sql.table.RowStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * statement, so it never sees its own rows.
  */
 final class TableChanges {
+    /** Each proposed row can fetch an existing one, which may be much larger. */
+    private static final int ROWS_AHEAD = 64;
+    private static final long BYTES_AHEAD = 512 << 10;
+
     private final Change change;
     private final TableDefinition table;
     private final RowStore store;
@@ -48,7 +55,7 @@ final class TableChanges {
     Changes.Done apply(Operator query) {
         try (returned) {
             try (Cursor rows = query.open(execution)) {
-                applyAll(rows);
+                applyAll(arbiters.isEmpty() || table.isTemporary() ? rows : announcing(rows));
             } catch (SqlFailure e) {
                 if (e.sqlState().startsWith("2")) {
                     // A duplicate key in an earlier row takes precedence over an error in the data of this one.
@@ -59,6 +66,37 @@ final class TableChanges {
             store.flush();
             return new Changes.Done(count, returned.finish());
         }
+    }
+
+    /** Reads the proposed rows of ON CONFLICT ahead, and announces them to the storage. The caller still closes {@code source}. */
+    private Cursor announcing(Cursor source) {
+        int[] given = positions(change);
+        ArrayDeque<Object[]> ahead = new ArrayDeque<>();
+        return new Cursor() {
+            @Override
+            public Object @Nullable [] next() {
+                if (ahead.isEmpty()) {
+                    List<Object[]> proposed = new ArrayList<>();
+                    long bytes = 0;
+                    for (Object[] row = source.next(); row != null; row = isFull(proposed, bytes)
+                            ? null
+                            : source.next()) {
+                        ahead.add(row);
+                        proposed.add(withValues(new Object[columns.size()], given, row, 0));
+                        bytes += MemoryBudget.weight(row);
+                    }
+                    store.expect(arbiters, proposed);
+                }
+                return ahead.poll();
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private static boolean isFull(List<Object[]> rows, long bytes) {
+        return rows.size() == ROWS_AHEAD || bytes >= BYTES_AHEAD;
     }
 
     private void applyAll(Cursor rows) {
@@ -134,15 +172,19 @@ final class TableChanges {
 
     /** Sets the given columns of a row, and checks all constraints other than unique keys. */
     private Object[] assigned(Object[] row, int[] given, Object[] source, int offset) {
-        for (int i = 0; i < given.length; i++) {
-            row[given[i]] = source[offset + i];
-        }
-        Constraints.conform(table, row);
+        Constraints.conform(table, withValues(row, given, source, offset));
         if (checks != null) {
             makeCurrent(row);
             try (Cursor results = checks.open(execution)) {
                 Constraints.requireChecks(table, results.next());
             }
+        }
+        return row;
+    }
+
+    private static Object[] withValues(Object[] row, int[] given, Object[] source, int offset) {
+        for (int i = 0; i < given.length; i++) {
+            row[given[i]] = source[offset + i];
         }
         return row;
     }

@@ -1,6 +1,7 @@
 package io.nokv.sql.table;
 
 import io.nokv.sql.catalog.TableDefinition;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ public interface RowStore {
     /** Returns the ID of the row that has the same key in a unique index, or null. It sees the statement's changes. */
     @Nullable
     Object find(TableDefinition.Index index, Object[] row);
+
+    /** Announces the rows for which {@link #find} is called next, so that the storage can read their keys together. */
+    default void expect(List<TableDefinition.Index> indexes, List<Object[]> rows) {}
 
     /**
      * Inserts, updates or deletes a row. The caller must not modify the arrays afterwards.

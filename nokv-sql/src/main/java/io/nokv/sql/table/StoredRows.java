@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public final class StoredRows implements RowStore {
     private final KeyLocks locks;
     private final List<RowChange> buffered = new ArrayList<>();
     private long bufferedBytes;
+
+    /** The results of {@link #find} for the expected keys of each index that no change has used since. */
+    private final Map<Index, Map<ByteBuffer, Optional<byte[]>>> expected = new HashMap<>();
 
     /** The lock manager for the unique keys that are about to be checked. */
     @FunctionalInterface
@@ -94,16 +98,55 @@ public final class StoredRows implements RowStore {
     }
 
     @Override
-    public @Nullable Object find(Index index, Object[] row) {
+    public void expect(List<Index> indexes, List<Object[]> rows) {
         flush();
+        expected.clear();
+        for (Index index : indexes) {
+            List<byte[]> keys = rows.stream().map(row -> layout.uniqueKey(index, row)).filter(Objects::nonNull)
+                    .toList();
+            if (keys.isEmpty()) {
+                continue;
+            }
+            long space = table.spaceOf(index);
+            locks.lock(space, keys);
+            List<byte @Nullable []> values = storage.multiGet(stored, space, keys);
+            Map<ByteBuffer, Optional<byte[]>> found = HashMap.newHashMap(keys.size());
+            for (int i = 0; i < keys.size(); i++) {
+                found.put(ByteBuffer.wrap(keys.get(i)), Optional.ofNullable(idOf(index, keys.get(i), values.get(i))));
+            }
+            expected.put(index, found);
+        }
+    }
+
+    private static byte @Nullable [] idOf(Index index, byte[] key, byte @Nullable [] value) {
+        return value == null ? null : index.primary() ? key : TableLayout.rowKeyOf(key, value);
+    }
+
+    private void forgetExpected(Object @Nullable [] row) {
+        if (row != null) {
+            expected.forEach((index, found) -> {
+                byte[] key = layout.uniqueKey(index, row);
+                if (key != null) {
+                    found.remove(ByteBuffer.wrap(key));
+                }
+            });
+        }
+    }
+
+    @Override
+    public @Nullable Object find(Index index, Object[] row) {
         byte[] key = layout.uniqueKey(index, row);
         if (key == null) {
             return null;
         }
+        Optional<byte[]> known = expected.getOrDefault(index, Map.of()).get(ByteBuffer.wrap(key));
+        if (known != null) {
+            return known.orElse(null);
+        }
+        flush();
         long space = table.spaceOf(index);
         locks.lock(space, List.of(key));
-        byte[] value = storage.get(stored, space, key);
-        return value == null ? null : index.primary() ? key : TableLayout.rowKeyOf(key, value);
+        return idOf(index, key, storage.get(stored, space, key));
     }
 
     @Override
@@ -111,6 +154,10 @@ public final class StoredRows implements RowStore {
         byte[] key = (byte[]) id;
         if (key != null) {
             touch(key);
+        }
+        if (!expected.isEmpty()) {
+            forgetExpected(before);
+            forgetExpected(after);
         }
         buffered.add(new RowChange(key, before, after));
         bufferedBytes += weight(before) + weight(after);

@@ -139,6 +139,20 @@ final class TableRowsTest {
     }
 
     @Test
+    void conflictsAreFoundWithinAndAcrossBatches() {
+        assertEquals(596, SQL.update("INSERT INTO jobs (id, tag) SELECT n / 2, n FROM generate_series(2, 1201) n"
+                + " ON CONFLICT DO NOTHING"));
+        assertEquals(700, SQL.update("INSERT INTO jobs (id) SELECT n FROM generate_series(1, 700) n"
+                + " ON CONFLICT (id) DO UPDATE SET n = 1"));
+        assertEquals("21000", SQL.state("INSERT INTO jobs (id) SELECT 1000 + n % 400 FROM generate_series(1, 401) n"
+                + " ON CONFLICT (id) DO UPDATE SET n = 1"));
+
+        assertEquals(2, SQL.update("INSERT INTO jobs (id, tag) VALUES (1, 'one'), (2000, 'two') ON CONFLICT (id)"
+                + " DO UPDATE SET id = 3000"));
+        assertEquals(List.of("701|600|3000"), SQL.lines("SELECT count(*), sum(n), max(id) FROM jobs"));
+    }
+
+    @Test
     void historicalQueriesReadTheRowsAndIndexesOfTheirVersion() {
         long version = SQL.fs.namespace().readVersion();
         SQL.update("UPDATE jobs SET state = 'done' WHERE id < 3");
