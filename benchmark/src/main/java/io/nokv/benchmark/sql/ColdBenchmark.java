@@ -22,17 +22,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Measures aggregates over the realistic tree where the column cache is not simply in one server's memory. */
-@Command(name = "cold", mixinStandardHelpOptions = true, sortOptions = false, description = "Aggregates over all entries after a restart and with little memory, beside PostgreSQL, and on three nodes, beside one server. Prints medians in ms. The operating system's page cache stays filled.")
+@Command(name = "cold", mixinStandardHelpOptions = true, sortOptions = false, description = "Aggregates over all entries after a load, after a restart and with little memory, beside PostgreSQL, and on three nodes, beside one server. Prints medians in ms. The operating system's page cache stays filled.")
 public final class ColdBenchmark implements Callable<Integer> {
     private static final String NOKV = "nokv";
     private static final String POSTGRESQL = "postgresql";
+    private static final int SECONDS_AFTER_LOAD = 30;
 
     /** A comparison. */
     enum Part {
-        RESTART, MEMORY, CLUSTER
+        FIRST, RESTART, MEMORY, CLUSTER
     }
 
-    @Option(names = "--parts", split = ",", description = "RESTART, MEMORY or CLUSTER (default: all).")
+    @Option(names = "--parts", split = ",", description = "FIRST, RESTART, MEMORY or CLUSTER (default: all).")
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
     @Option(names = "--entries", description = "The size of the tree (default: ${DEFAULT-VALUE}).")
@@ -72,6 +73,7 @@ public final class ColdBenchmark implements Callable<Integer> {
         try {
             for (Part part : parts) {
                 switch (part) {
+                    case FIRST -> first();
                     case RESTART -> restart();
                     case MEMORY -> memory();
                     case CLUSTER -> cluster();
@@ -99,6 +101,16 @@ public final class ColdBenchmark implements Callable<Integer> {
     private TreeSystems systems() throws IOException {
         return new TreeSystems(new RealisticTree(entries, 1), data(),
                 new TreeSystems.Setup(server(), List.of(), PostgresFiles.SETTINGS));
+    }
+
+    /** Loads the tree anew, and runs the first query once. */
+    private void first() throws IOException, SQLException, InterruptedException {
+        new Scratch(data()).close();
+        TreeQuestion question = questions.getFirst();
+        Run ours = runAfterStart(NOKV, question, SECONDS_AFTER_LOAD);
+        Run theirs = runAfterStart(POSTGRESQL, question, SECONDS_AFTER_LOAD);
+        printHeader("The first query after a load", "NoKV", "PostgreSQL");
+        print(question.title + ", " + SECONDS_AFTER_LOAD + " s after the load", List.of(ours), List.of(theirs));
     }
 
     private void restart() throws IOException, SQLException, InterruptedException {

@@ -92,6 +92,8 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
                             NewInode.file(0644)), null));
             // Listings and creates use different directories as long as the sample lasts.
             workloads.forEach(workload -> run(workload, next, warmUp, server));
+            // After a load, the server compacts its tables and fills the column cache.
+            Quiet.await(() -> server.cpuTime().toNanos());
             workloads.forEach(workload -> rates.add(run(workload, next, seconds, server)));
         } finally {
             server.kill();

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,8 +30,6 @@ public final class SqlBenchmark implements Callable<Integer> {
     private static final int SHORT_REPETITIONS = 500;
     private static final long SHORT_ROUND_NANOS = 500_000_000L;
     private static final long MAX_WARM_UP_NANOS = 15_000_000_000L;
-    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
-    private static final int MAX_QUIET_PERIODS = 60;
 
     /** The shape of the tree. */
     enum Shape {
@@ -115,48 +112,34 @@ public final class SqlBenchmark implements Callable<Integer> {
         printHeader(systems);
         for (TreeQuestion question : chosen) {
             try {
-                setUp(question, systems);
+                execute(question, "building an index on the names", question::setUp, systems);
                 measure(question.title, systems,
                         target -> landmarks.fillIn(target.equals("nokv") ? question.ours : question.theirs), 0,
                         SHORT_REPETITIONS);
             } finally {
-                for (SqlTarget system : systems.values()) {
-                    system.execute(question.tearDown());
-                }
+                execute(question, "dropping that index", _ -> question.tearDown(), systems);
             }
         }
     }
 
-    /** Prepares the systems for a query. The build of an index is measured once, and its CPU time includes the background work that follows. */
-    private static void setUp(TreeQuestion question, Map<String, SqlTarget> systems)
-            throws SQLException {
-        StringBuilder line = new StringBuilder("| building an index on the names |");
+    /** Runs the statements before or after a query. Those of an index are measured once, and their CPU time includes the background work that follows. */
+    private static void execute(TreeQuestion question, String title, Function<String, List<String>> statements,
+            Map<String, SqlTarget> systems) throws SQLException {
+        StringBuilder line = new StringBuilder("| " + title + " |");
         for (Map.Entry<String, SqlTarget> system : systems.entrySet()) {
             SqlTarget target = system.getValue();
             long cpu = target.cpuNanos().getAsLong();
             long start = System.nanoTime();
-            target.execute(question.setUp(system.getKey()));
+            target.execute(statements.apply(system.getKey()));
             double millis = (System.nanoTime() - start) / 1e6;
             if (question == TreeQuestion.NAME_INDEXED) {
-                line.append(String.format(Locale.ROOT, " %.0f, %.0f |", millis, (awaitQuiet(target) - cpu) / 1e6));
+                line.append(String.format(Locale.ROOT, " %.0f, %.0f |", millis,
+                        (Quiet.await(target.cpuNanos()) - cpu) / 1e6));
             }
         }
         if (question == TreeQuestion.NAME_INDEXED) {
             System.out.println(line);
         }
-    }
-
-    /** Waits until a system uses less than a third of a core, and returns its CPU time. */
-    private static long awaitQuiet(SqlTarget target) {
-        long cpu = target.cpuNanos().getAsLong();
-        boolean busy = true;
-        for (int left = MAX_QUIET_PERIODS; busy && left > 0; left--) {
-            LockSupport.parkNanos(QUIET_PERIOD.toNanos());
-            long before = cpu;
-            cpu = target.cpuNanos().getAsLong();
-            busy = 3 * (cpu - before) >= QUIET_PERIOD.toNanos();
-        }
-        return cpu;
     }
 
     private void runFlat() throws IOException, SQLException {
