@@ -32,15 +32,25 @@ final class ColumnWarmerTest {
     }
 
     @Test
+    void theNextProcessFillsTheCacheIfTheLoadingOneHasStopped() {
+        assertTrue(uncachedDirectories(FILES_EACH, 5_000, 2) < DIRECTORIES / 2);
+        assertEquals(DIRECTORIES, uncachedDirectories(10, 5_000, 1));
+    }
+
+    @Test
     void nothingIsFilledDuringALoadOrAfterSmallTransactions() {
         assertEquals(DIRECTORIES, uncachedDirectories(FILES_EACH, 0));
         assertEquals(DIRECTORIES, uncachedDirectories(10, 3_000));
     }
 
-    /** Loads files in transactions of a size, lets time pass, and returns how many directories the cache lacks. */
     private static long uncachedDirectories(int filesPerTransaction, long quietMillis) {
+        return uncachedDirectories(filesPerTransaction, quietMillis, 0);
+    }
+
+    /** Loads files in transactions of a size, restarts, lets time pass, and returns how many directories the cache lacks. */
+    private static long uncachedDirectories(int filesPerTransaction, long quietMillis, int restarts) {
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(TestStore.KV::open,
-                ExecutorOptions.DEFAULT.withColumnCache(1 << 20, 16))) {
+                ExecutorOptions.DEFAULT.withColumnCache(1 << 20, 16).withColumnFileBytes(16 << 20))) {
             List<Long> directories = new ArrayList<>();
             for (int i = 0; i < DIRECTORIES; i++) {
                 long directory = fs.mkdir(ROOT, "d" + i);
@@ -51,6 +61,9 @@ final class ColumnWarmerTest {
                 for (int from = 0; from < FILES_EACH; from += filesPerTransaction) {
                     fs.namespace().transact(creates.subList(from, from + filesPerTransaction), null);
                 }
+            }
+            for (int i = 0; i < restarts; i++) {
+                fs.reopen();
             }
             fs.clock.passMillis(quietMillis);
             fs.namespace().awaitColumns();

@@ -83,7 +83,10 @@ public final class ColumnCache implements AutoCloseable {
         ColumnCache cache = new ColumnCache(runner, ports, options, stamp != null && options.columnFileBytes() > 0);
         cache.warmer = new ColumnWarmer(cache);
         if (stamp != null && cache.files != null) {
+            // The markers are read first, because the persistence deletes the files that it does not know.
+            cache.warmer.resume(cache.files);
             cache.persistence = ColumnPersistence.start(cache, cache.files, stamp);
+            cache.warmer.start();
         }
         return cache;
     }
@@ -307,6 +310,7 @@ public final class ColumnCache implements AutoCloseable {
     public void close() {
         Objects.requireNonNull(warmer).close();
         if (persistence != null) {
+            warmer.saveUnfinished(Objects.requireNonNull(files));
             persistence.close();
         }
     }

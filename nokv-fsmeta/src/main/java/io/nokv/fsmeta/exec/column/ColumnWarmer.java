@@ -1,6 +1,10 @@
 package io.nokv.fsmeta.exec.column;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.base.error.NokvException;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsIo;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -9,13 +13,17 @@ import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.View;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Fills the column cache in the background after an import or a load, so that the first scan need not read the store. It recognizes them by their
- * transactions, which add many entries each, and starts when they have ended. Thread-safe.
+ * transactions, which add many entries each, and starts when they have ended. A process that stops first, such as a command that loads a data
+ * directory, leaves a marker file for each such mount, and the next process continues. Thread-safe.
  */
 final class ColumnWarmer {
     private static final System.Logger LOG = System.getLogger(ColumnWarmer.class.getName());
@@ -24,6 +32,8 @@ final class ColumnWarmer {
     /** Fewer new entries are scanned quickly without the cache. */
     private static final int MIN_PAGES = 16;
     private static final long QUIET_NANOS = 2_000_000_000L;
+    /** A marker is named after the mount's number, and contains its name. */
+    private static final Pattern MARKER = Pattern.compile("fill-([0-9]{1,18})");
     /** The pages of one step, which reads one version. */
     private static final int PAGES_PER_STEP = 8;
 
@@ -49,6 +59,50 @@ final class ColumnWarmer {
         this.rounds = new BackgroundRounds(cache.ports.scheduler(), "column-warmer", this::round);
     }
 
+    /** Takes over the fills that the previous process has not finished. */
+    void resume(ColumnFiles files) {
+        Vfs vfs = cache.ports.vfs();
+        try {
+            for (String file : vfs.exists(ColumnFiles.DIRECTORY)
+                    ? vfs.list(ColumnFiles.DIRECTORY)
+                    : List.<String>of()) {
+                Matcher marker = MARKER.matcher(file);
+                if (marker.matches()) {
+                    Growth growth = new Growth(
+                            new String(VfsIo.readAll(vfs, ColumnFiles.DIRECTORY + "/" + file), UTF_8));
+                    growth.entries.set(dueEntries());
+                    // The start of the server and short commands come first.
+                    growth.lastNanos = cache.nowNanos() + QUIET_NANOS;
+                    mounts.put(Long.parseLong(marker.group(1)), growth);
+                }
+            }
+        } catch (NokvException e) {
+            files.warn("cannot read the column cache; the next scan fills it", e);
+        }
+    }
+
+    /** Starts the fills of {@link #resume}. */
+    void start() {
+        if (!mounts.isEmpty()) {
+            rounds.wake();
+        }
+    }
+
+    /** Writes the markers for {@link #resume}, after {@link #close}. */
+    void saveUnfinished(ColumnFiles files) {
+        Vfs vfs = cache.ports.vfs();
+        try {
+            mounts.forEach((mount, growth) -> {
+                if (isDue(growth.entries.get())) {
+                    vfs.makeDirectories(ColumnFiles.DIRECTORY);
+                    VfsIo.replace(vfs, ColumnFiles.DIRECTORY, "fill-" + mount, growth.mountName.getBytes(UTF_8));
+                }
+            });
+        } catch (NokvException e) {
+            files.warn("cannot save the column cache, so large queries may be slower after the next start", e);
+        }
+    }
+
     void grew(long mount, String mountName, long entries) {
         if (entries >= MIN_TRANSACTION_ENTRIES) {
             Growth growth = mounts.computeIfAbsent(mount, _ -> new Growth(mountName));
@@ -61,7 +115,11 @@ final class ColumnWarmer {
     }
 
     private boolean isDue(long entries) {
-        return entries >= (long) MIN_PAGES * cache.pageRows;
+        return entries >= dueEntries();
+    }
+
+    private long dueEntries() {
+        return (long) MIN_PAGES * cache.pageRows;
     }
 
     private long round() {
