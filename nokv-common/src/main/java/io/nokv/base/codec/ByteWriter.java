@@ -55,7 +55,7 @@ public final class ByteWriter {
 
     /** LEB128, unsigned, 1 to 10 bytes. */
     public ByteWriter varint(long value) {
-        ensure(10);
+        ensure(varintBytes(value));
         byte[] out = buffer;
         int at = size;
         long rest = value;
@@ -94,12 +94,17 @@ public final class ByteWriter {
      * Compact for small numbers and free of zero bytes except in the number itself.
      */
     public ByteWriter orderedUnsigned(long value) {
-        int significant = (64 - Long.numberOfLeadingZeros(value) + 7) / 8;
+        int significant = orderedUnsignedBytes(value) - 1;
         u8(significant);
         for (int i = significant - 1; i >= 0; i--) {
             u8((int) (value >>> (8 * i)));
         }
         return this;
+    }
+
+    /** Returns the number of bytes that {@link #orderedUnsigned} writes. */
+    public static int orderedUnsignedBytes(long value) {
+        return 1 + (64 - Long.numberOfLeadingZeros(value) + 7) / 8;
     }
 
     /** What was written is the first {@link #size} bytes of it, until more is written. Not to be changed. */

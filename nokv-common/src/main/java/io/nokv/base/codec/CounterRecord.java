@@ -153,14 +153,39 @@ public final class CounterRecord {
         return delta.refuses(before, after) ? null : with(delta.slot, after);
     }
 
+    /** Returns the record after {@code deltas} in turn, or null if one of them would leave its bounds. */
+    public CounterRecord applyAll(List<Delta> deltas) {
+        return applyAll(deltas, true);
+    }
+
+    /** Returns the slot of the first delta that {@link #applyAll} rejects, or -1. */
+    public int rejectedSlot(List<Delta> deltas) {
+        CounterRecord record = this;
+        for (Delta delta : deltas) {
+            record = record.apply(delta);
+            if (record == null) {
+                return delta.slot;
+            }
+        }
+        return -1;
+    }
+
     /** The record after {@code deltas} in turn, whatever their bounds; an addition that overflows wraps around. */
     public CounterRecord applyUnbounded(List<Delta> deltas) {
+        return applyAll(deltas, false);
+    }
+
+    private CounterRecord applyAll(List<Delta> deltas, boolean checksBounds) {
         long[] changed = slots.clone();
         for (Delta delta : deltas) {
             if (checked(delta, changed) == changed.length) {
                 changed = Arrays.copyOf(changed, changed.length + 1);
             }
-            changed[delta.slot] = delta.on(changed[delta.slot]);
+            long after = delta.on(changed[delta.slot]);
+            if (checksBounds && delta.refuses(changed[delta.slot], after)) {
+                return null;
+            }
+            changed[delta.slot] = after;
         }
         return new CounterRecord(changed, header);
     }
@@ -182,12 +207,16 @@ public final class CounterRecord {
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter(header.length + 2 + slots.length * 5);
+        int bytes = header.length + 2;
+        for (long slot : slots) {
+            bytes += ByteWriter.varintBytes((slot << 1) ^ (slot >> 63));
+        }
+        ByteWriter out = new ByteWriter(bytes);
         out.u8(header.length).raw(header).varint(slots.length);
         for (long slot : slots) {
             out.signedVarint(slot);
         }
-        return out.toBytes();
+        return out.finish();
     }
 
     /** CORRUPTION when {@code bytes} is not a counter record. */

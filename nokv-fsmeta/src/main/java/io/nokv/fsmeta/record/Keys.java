@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.record;
 
+import static io.nokv.base.codec.ByteWriter.orderedUnsignedBytes;
+
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
@@ -42,6 +44,17 @@ public final class Keys {
         return start(mount, group).u8(kind.letter());
     }
 
+    /** Starts a key whose rest has {@code restBytes}, so that {@link ByteWriter#finish} need not copy it. */
+    private static ByteWriter start(long mount, long group, RowKind kind, int restBytes) {
+        int prefixBytes = MAGIC.length + 2 + orderedUnsignedBytes(mount) + orderedUnsignedBytes(group);
+        return new ByteWriter(prefixBytes + restBytes).raw(MAGIC).u8(VERSION).orderedUnsigned(mount)
+                .orderedUnsigned(group).u8(kind.letter());
+    }
+
+    private static byte[] numbered(long mount, long group, RowKind kind, long number) {
+        return start(mount, group, kind, orderedUnsignedBytes(number)).orderedUnsigned(number).finish();
+    }
+
     /** Every row of a mount begins with this. */
     public static byte[] mountPrefix(long mount) {
         return start(mount).toBytes();
@@ -64,7 +77,7 @@ public final class Keys {
 
     /** Every row of one kind in a group begins with this. */
     public static byte[] kindPrefix(long mount, long group, RowKind kind) {
-        return start(mount, group, kind).toBytes();
+        return start(mount, group, kind, 0).finish();
     }
 
     /** The first key after every row of {@code kindPrefix}. */
@@ -116,7 +129,7 @@ public final class Keys {
 
     /** @param group of the directory that the request begins with */
     public static byte[] request(long mount, long group, RequestId id) {
-        return start(mount, group, RowKind.REQUEST).u64(id.high()).u64(id.low()).toBytes();
+        return start(mount, group, RowKind.REQUEST, 2 * Long.BYTES).u64(id.high()).u64(id.low()).finish();
     }
 
     /** The {@code part}-th row of an answer that does not fit into {@link #request} alone; from 1. */
@@ -221,7 +234,7 @@ public final class Keys {
     }
 
     public static byte[] dentry(long mount, long parent, FileName name) {
-        return start(mount, Inodes.group(parent), RowKind.DENTRY).raw(name.bytes()).toBytes();
+        return start(mount, Inodes.group(parent), RowKind.DENTRY, name.length()).raw(name.bytes()).finish();
     }
 
     /** The name in the key of a dentry whose kind prefix has {@code prefixBytes}. CORRUPTION when it is none. */
@@ -234,7 +247,7 @@ public final class Keys {
     }
 
     public static byte[] inode(long mount, long inode) {
-        return start(mount, Inodes.group(inode), RowKind.INODE).orderedUnsigned(Inodes.seq(inode)).toBytes();
+        return numbered(mount, Inodes.group(inode), RowKind.INODE, Inodes.seq(inode));
     }
 
     public static byte[] directory(long mount, long directory) {
@@ -250,7 +263,7 @@ public final class Keys {
     }
 
     public static byte[] usageCounter(long mount, long group, long scope) {
-        return start(mount, group, RowKind.USAGE_COUNTER).orderedUnsigned(scope).toBytes();
+        return numbered(mount, group, RowKind.USAGE_COUNTER, scope);
     }
 
     public static byte[] counterList(long mount, long scope) {

@@ -19,11 +19,9 @@ import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.DiskSpace;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -59,7 +57,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
     private @Nullable LargeCommit large;
     /** The keys that the commit checks by their topics. */
     private final List<byte[]> topicKeys = new ArrayList<>(0);
-    private final Set<Long> keyTopics = new HashSet<>();
+    private final List<Long> keyTopics = new ArrayList<>(0);
     /** The size up to which the transaction need not be measured. */
     private long allowedBytes;
 
@@ -316,7 +314,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
             return own;
         }
         Map<Long, Timestamp> required = new TreeMap<>(own.required());
-        keyTopics.forEach(topic -> required.merge(topic, new Timestamp(version()), Timestamp::min));
+        Timestamp version = new Timestamp(version());
+        keyTopics.forEach(topic -> required.merge(topic, version, Timestamp::min));
         return new Topics(own.announced(), required);
     }
 

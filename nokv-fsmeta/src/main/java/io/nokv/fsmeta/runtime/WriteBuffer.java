@@ -202,7 +202,8 @@ final class WriteBuffer implements BufferedWrites {
 
     /** As few deltas as do the same: a record that a transaction adds to ten thousand times has no more than one of a slot. */
     private static List<CounterRecord.Delta> joined(List<CounterRecord.Delta> first, List<CounterRecord.Delta> then) {
-        List<CounterRecord.Delta> all = new ArrayList<>(first);
+        List<CounterRecord.Delta> all = new ArrayList<>(first.size() + then.size());
+        all.addAll(first);
         for (CounterRecord.Delta delta : then) {
             int last = all.size() - 1;
             while (last >= 0 && all.get(last).slot() != delta.slot()) {

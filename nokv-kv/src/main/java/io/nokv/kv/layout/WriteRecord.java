@@ -68,7 +68,10 @@ public record WriteRecord(Kind kind, Timestamp commitTs, Timestamp startTs, long
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter(16 + (value == null ? 0 : value.length));
+        ByteWriter out = new ByteWriter(1 + ByteWriter.varintBytes(commitTs.value() - startTs.value())
+                + (expiresAtMillis == 0 ? 0 : ByteWriter.varintBytes(expiresAtMillis))
+                + (kind == Kind.ADD ? ByteWriter.varintBytes(commitTs.value() - baseTs.value()) : 0)
+                + (value == null ? 0 : value.length));
         out.u8(FORMAT << FORMAT_SHIFT | (expiresAtMillis != 0 ? EXPIRES : 0) | (isLong ? LONG : 0) | kind.ordinal());
         out.varint(commitTs.value() - startTs.value());
         if (expiresAtMillis != 0) {
@@ -80,7 +83,7 @@ public record WriteRecord(Kind kind, Timestamp commitTs, Timestamp startTs, long
         if (value != null) {
             out.raw(value);
         }
-        return out.toBytes();
+        return out.finish();
     }
 
     /** CORRUPTION when {@code bytes} is not a record, UNSUPPORTED_VERSION when it is of a newer format. */

@@ -49,13 +49,11 @@ sealed interface Verdict {
             return conflict(key, newest);
         }
         CounterRecord record = CounterRecord.decode(state.valueOf(key, newest));
-        for (CounterRecord.Delta delta : add.deltas()) {
-            record = record.apply(delta);
-            if (record == null) {
-                return new Refused(new MutationRefusal.OutOfBounds(key, delta.slot()));
-            }
+        CounterRecord added = record.applyAll(add.deltas());
+        if (added == null) {
+            return new Refused(new MutationRefusal.OutOfBounds(key, record.rejectedSlot(add.deltas())));
         }
-        return new Fine(new PendingWrite(key, WriteRecord.Kind.ADD, record.encode(), 0, newest.expiresAtMillis(),
+        return new Fine(new PendingWrite(key, WriteRecord.Kind.ADD, added.encode(), 0, newest.expiresAtMillis(),
                 newest.replacedAt()));
     }
 

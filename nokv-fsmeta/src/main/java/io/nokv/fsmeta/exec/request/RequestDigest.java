@@ -17,11 +17,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** What a request asks, as 16 bytes: a prefix of the SHA-256 of all its fields. */
 final class RequestDigest {
     /** Only cloned: a search among the providers costs more than the hash. */
     private static final MessageDigest SHA_256 = sha256();
+    /** An unused digest, or null. Calls run on virtual threads, so a thread-local one would never be reused. */
+    private static final AtomicReference<MessageDigest> SPARE = new AtomicReference<>();
 
     private RequestDigest() {}
 
@@ -34,11 +37,19 @@ final class RequestDigest {
         for (Operation step : steps) {
             write(out, step);
         }
+        MessageDigest spare = SPARE.getAndSet(null);
+        MessageDigest digest = spare == null ? newDigest() : spare;
+        digest.update(out.array(), 0, out.size());
+        byte[] hash = digest.digest();
+        SPARE.set(digest);
+        return Arrays.copyOf(hash, RequestRecord.DIGEST_BYTES);
+    }
+
+    private static MessageDigest newDigest() {
         try {
-            byte[] hash = ((MessageDigest) SHA_256.clone()).digest(out.toBytes());
-            return Arrays.copyOf(hash, RequestRecord.DIGEST_BYTES);
+            return (MessageDigest) SHA_256.clone();
         } catch (CloneNotSupportedException e) {
-            return Arrays.copyOf(sha256().digest(out.toBytes()), RequestRecord.DIGEST_BYTES);
+            return sha256();
         }
     }
 

@@ -48,7 +48,10 @@ final class StepReferences {
             case FinishChanges f -> f;
             case Change c -> new Change((Mutation) map(c.mutation(), inodes), map(c.path(), inodes),
                     map(c.toPath(), inodes), c.parents(),
-                    c.conditions().stream().map(condition -> map(condition, inodes)).toList(), c.mayFail());
+                    c.conditions().isEmpty()
+                            ? c.conditions()
+                            : c.conditions().stream().map(condition -> map(condition, inodes)).toList(),
+                    c.mayFail());
             case Query.LookupPath l -> new Query.LookupPath(l.mount(), map(l.path(), inodes));
             case Query.Require r -> new Query.Require(r.mount(), map(r.condition(), inodes));
             case Query.Lookup l -> new Query.Lookup(l.mount(), inodes.applyAsLong(l.parent()), l.name());
