@@ -55,7 +55,12 @@ final class PythonSession implements AutoCloseable {
     }
 
     static Path hadoopJar() {
-        Path jar = Path.of(System.getProperty("hadoop.jar", "missing"));
+        return builtJar("hadoop.jar");
+    }
+
+    /** Returns the shaded jar that the test runner names in a property. */
+    static Path builtJar(String property) {
+        Path jar = Path.of(System.getProperty(property, "missing"));
         if (!Files.exists(jar)) {
             Tools.skipOrFail("the shaded jar is not built; run ./nokv test --system");
         }

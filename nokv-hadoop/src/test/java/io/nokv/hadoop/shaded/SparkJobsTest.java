@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Spark on Java 17, set up as {@code docs/guides/spark.md} says, with its blobs in MinIO. */
 @Tag(Tier.SYSTEM)
@@ -45,6 +47,7 @@ class SparkJobsTest {
     private static List<String> guide(String language) throws IOException {
         String page = Files.readString(SourceTree.resolve("docs/guides/spark.md"))
                 .replace("localhost:8090", server.grpcAddress())
+                .replace("localhost:5432", server.postgresAddress())
                 .replace("http://localhost:9000", minio.endpoint().toString())
                 .replaceAll("/opt/nokv-hadoop-[\\d.]+-all\\.jar", PythonSession.hadoopJar().toString());
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(page).results()
@@ -55,8 +58,12 @@ class SparkJobsTest {
         CapturedRun.of(line.substring("nokv ".length()).split(" +", -1)).expect(0);
     }
 
+    private static String jarOf(String type) throws ClassNotFoundException {
+        return Class.forName(type).getProtectionDomain().getCodeSource().getLocation().getPath();
+    }
+
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
+    static void start(@TempDir Path directory) throws IOException, ClassNotFoundException {
         server = closedLater(
                 LocalServer.start(directory.resolve("data")));
         minio = closedLater(Minio.start(directory));
@@ -73,7 +80,8 @@ class SparkJobsTest {
                 """.replace("writerN", "writer" + writer).formatted(server.grpcAddress()))
                 .collect(Collectors.joining());
         String properties = guide("properties").getFirst().replaceFirst("\\.jar\\b",
-                ".jar," + PythonSession.installed("iceberg") + "/*.jar");
+                ".jar," + PythonSession.installed("iceberg") + "/*.jar," + jarOf("org.postgresql.Driver") + ","
+                        + PythonSession.builtJar("driver.jar"));
         spark = closedLater(PythonSession.withSpark(directory, properties + "\n" + writers, minio.environment()));
         spark.run("""
                 from pyspark.sql import SparkSession
@@ -102,6 +110,59 @@ class SparkJobsTest {
                 print([status.getPath().getName() for status in listed], *day)
                 """));
         assertTrue(buckets.client().listObjectsV2(request -> request.bucket("blobs")).keyCount() > 3);
+    }
+
+    @Test
+    void theGuideWritesATable() throws IOException {
+        assertEquals(guide("text").get(1), spark.run(guide("python").get(2)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"org.postgresql.Driver", "io.nokv.jdbc.NokvDriver"})
+    void theJdbcWriterCreatesAppendsAndOverwrites(String driver) throws IOException {
+        boolean isPostgres = driver.contains("postgresql");
+        String url = isPostgres
+                ? "jdbc:postgresql://" + server.postgresAddress()
+                : "jdbc:nokv://" + server.jdbcAddress();
+        // Spark truncates only with a driver that it has a dialect for. Otherwise it drops the table, and the index with it.
+        assertEquals("True rejected 60 10 " + (isPostgres ? 1 : 0) + " ['other'] 0", spark.run("""
+                options = {"url": "%s/default", "driver": "%s", "user": "spark"}
+                rows = spark.range(0, 30, 1, 3).selectExpr(
+                    "id", "CAST(id AS INT) AS number", "CAST(id AS SHORT) AS small", "CAST(id AS BYTE) AS tiny", "id > 5 AS checked",
+                    "id / 4 AS score", "CAST(id / 4 AS FLOAT) AS weight", "CAST(id / 4 AS DECIMAL(5, 2)) AS price",
+                    "nullif('é' || id, 'é7') AS `Image Path`", "CAST('x' || id AS BINARY) AS bytes",
+                    "date_add(DATE '2026-02-02', CAST(id AS INT)) AS day", "timestamp_millis(id * 1000001) AS seen")
+
+                def write(frame, mode, **more):
+                    frame.write.format("jdbc").options(dbtable="written", **options, **more).mode(mode).save()
+
+                def read(table):
+                    return spark.read.format("jdbc").options(dbtable=table, **options).load()
+
+                def indexes():
+                    return read("(SELECT 1 AS one FROM pg_indexes WHERE tablename = 'written') AS i").count()
+
+                def execute(sql):
+                    connection = spark._jvm.org.apache.spark.sql.execution.datasources.jdbc.DriverRegistry.get(options["driver"]).connect(
+                        options["url"] + "?user=spark", spark._jvm.java.util.Properties())
+                    connection.createStatement().execute(sql)
+                    connection.close()
+
+                write(rows, "error")
+                print(read("written").columns == rows.columns and read("written").orderBy("id").collect() == rows.collect(), end=" ")
+                try:
+                    write(rows, "error")
+                except Exception as error:
+                    print("rejected" if "already exists" in str(error) else error, end=" ")
+                write(rows, "append", batchsize="4")
+                print(read("written").count(), end=" ")
+                execute("CREATE INDEX ON written (id)")
+                write(rows.where("id < 10"), "overwrite", truncate="true")
+                print(read("written").count(), indexes(), end=" ")
+                write(rows.selectExpr("id AS other"), "overwrite")
+                print(read("written").columns, indexes())
+                execute("DROP TABLE written")
+                """.formatted(url, driver)));
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs one script for each client. A script asserts its results, and prints the outcome of each step. */
@@ -25,7 +26,7 @@ class StockClientsTest {
     private static final String SCRIPTS = "testing/integration/src/test/resources/io/nokv/server/clients/";
     private static final String ALL_STEPS = "connect pool reflect read write savepoint typo cancel";
     private static final String WITHOUT_POOL = "connect reflect read write savepoint typo cancel";
-    private static final String PSQL_STEPS = "connect reflect complete read write savepoint typo cancel";
+    private static final String PSQL_STEPS = "connect reflect describe_tables complete read write savepoint typo cancel";
 
     private static void run(String steps, String interpreter, String script, String... arguments)
             throws InterruptedException {
@@ -103,6 +104,21 @@ class StockClientsTest {
     @Tag(Tier.SLOW)
     void pandas(String environment) throws InterruptedException {
         run("reflect read write typo", conda(environment, "python"), "with_pandas.py");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"python", "frameworks"})
+    @Tag(Tier.SLOW)
+    void pandasCreatesTables(String environment) throws InterruptedException {
+        run("create fail append replace rollback", conda(environment, "python"), "tables_with_pandas.py");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"python, psycopg", "python, psycopg2", "frameworks, psycopg"})
+    @Tag(Tier.SLOW)
+    void sqlAlchemyCreatesTables(String environment, String driver) throws InterruptedException {
+        run("create_all write violate reflect recreate drop_all", conda(environment, "python"),
+                "tables_with_sqlalchemy.py", driver);
     }
 
     @Test

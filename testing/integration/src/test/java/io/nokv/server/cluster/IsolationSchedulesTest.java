@@ -14,6 +14,7 @@ import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.isolation.Schedules;
+import io.nokv.server.isolation.Schedules.Kind;
 import io.nokv.server.standalone.PostgresDeployment;
 import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.server.testing.LocalServer;
@@ -27,10 +28,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Random schedules of SQL sessions on each kind of deployment. With {@code -Dnokv.seconds=N}, the four tests share N seconds. */
+/** Random schedules of SQL sessions on each kind of deployment. With {@code -Dnokv.seconds=N}, all tests share N seconds. */
 @Tag(Tier.SYSTEM)
 final class IsolationSchedulesTest {
     private static final int DEPLOYMENTS = 4;
@@ -38,21 +40,23 @@ final class IsolationSchedulesTest {
     @TempDir
     private Path directory;
 
-    private static void check(String deployment, List<SqlEngine> engines, String mount, int schedules) {
+    private static void check(Kind kind, String deployment, List<SqlEngine> engines, String mount, int schedules) {
         TestSeed.check(IsolationSchedulesTest.class, random -> {
-            Map<String, Integer> counts = Schedules.run(engines, mount, random, schedules,
-                    Math.ceilDiv(Long.getLong("nokv.seconds", 0), DEPLOYMENTS));
-            System.out.println(deployment + ": " + counts);
+            Map<String, Integer> counts = Schedules.run(kind, engines, mount, random,
+                    kind == Kind.FILES ? schedules : schedules / 2,
+                    Math.ceilDiv(Long.getLong("nokv.seconds", 0), DEPLOYMENTS * Kind.values().length));
+            System.out.println(deployment + ", " + kind + ": " + counts);
             assertTrue(Long.getLong("nokv.schedule") != null
                     || counts.keySet().containsAll(List.of("commits", "required conflicts", "waits")),
                     counts::toString);
         });
     }
 
-    @Test
-    void onASingleServer() {
+    @ParameterizedTest
+    @EnumSource
+    void onASingleServer(Kind kind) {
         try (LocalServer server = LocalServer.start(directory)) {
-            check("single server", List.of(server.database().sql()), "default", Tier.size(80, 500));
+            check(kind, "single server", List.of(server.database().sql()), "default", Tier.size(80, 500));
         }
     }
 
@@ -62,36 +66,39 @@ final class IsolationSchedulesTest {
                 new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new RealVfs(directory)));
     }
 
-    @Test
-    void whenEveryTransactionIsStaged() {
+    @ParameterizedTest
+    @EnumSource
+    void whenEveryTransactionIsStaged(Kind kind) {
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(this::openStaging);
                 NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
                         new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()))) {
-            check("staged", List.of(engine), NamespaceUnderTest.MOUNT, Tier.size(20, 500));
+            check(kind, "staged", List.of(engine), NamespaceUnderTest.MOUNT, Tier.size(20, 500));
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag(Tier.SLOW)
     @Tag(Tier.CLUSTER)
-    void inACluster() {
+    void inACluster(Kind kind) {
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.leader();
             MountCuts.spread(cluster, "default", 3);
-            check("cluster", cluster.running().stream().map(ClusterNode::sql).toList(), "default", 50);
+            check(kind, "cluster", cluster.running().stream().map(ClusterNode::sql).toList(), "default", 50);
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag(Tier.SLOW)
-    void onServersThatShareAPostgresStore() throws IOException {
+    void onServersThatShareAPostgresStore(Kind kind) throws IOException {
         String json = "{\"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\", \"active\": true}}";
         NokvConfig config = ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), json), directory)
                 .withPorts(null, 0, 0, 0).withPostgresPort(0);
         try (ServerSupervisor one = PostgresDeployment.start(Files.createDirectory(directory.resolve("one")), config);
                 ServerSupervisor two = PostgresDeployment.start(Files.createDirectory(directory.resolve("two")),
                         config)) {
-            check("PostgreSQL store",
+            check(kind, "PostgreSQL store",
                     List.of(databaseOf(one).sql(), databaseOf(two).sql()), "default",
                     50);
         }

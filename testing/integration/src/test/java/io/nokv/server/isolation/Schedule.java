@@ -17,7 +17,7 @@ import java.util.Random;
  * <p>One statement runs at a time, except for one that waits for a lock. The manual does not define in which order a statement locks its rows, so a
  * step is dropped if its outcome would depend on that order.
  */
-final class Schedule {
+final class Schedule implements Schedules.Interleaving {
     private static final int STEPS = 40;
     private static final String CONFLICT = "40001";
     private static final String DEADLOCK = "40P01";
@@ -51,6 +51,7 @@ final class Schedule {
             boolean mayAdvance) {}
 
     private final Random random;
+    private final Workload workload;
     private final History history = new History();
     private final List<Session> sessions = new ArrayList<>();
     private final Session observer;
@@ -60,7 +61,8 @@ final class Schedule {
     private int lastTag;
 
     /** @param clients an observer and three sessions, all outside a transaction */
-    Schedule(long seed, List<Client> clients, Map<String, Integer> counts) {
+    Schedule(long seed, Workload workload, List<Client> clients, Map<String, Integer> counts) {
+        this.workload = workload;
         this.random = new Random(seed);
         this.counts = counts;
         this.observer = new Session("observer", clients.getFirst());
@@ -69,14 +71,16 @@ final class Schedule {
         }
     }
 
-    String log() {
+    @Override
+    public String log() {
         return String.join("\n", log);
     }
 
-    void run() {
-        call(observer, "DELETE FROM files", List.of());
+    @Override
+    public void run() {
+        workload.reset(random).forEach(sql -> call(observer, sql, List.of()));
         for (int i = 0; i < 8; i++) {
-            execute(observer, Statement.insert(Statement.newPath(random, history.latest), i < 3, ++lastTag, "ready"));
+            execute(observer, workload.insert(random, history.latest, ++lastTag));
         }
         for (int i = 0; i < STEPS; i++) {
             Session session = sessions.get(random.nextInt(sessions.size()));
@@ -112,7 +116,7 @@ final class Schedule {
         } else if (session.inBlock && choice < 8) {
             read(session);
         } else {
-            Statement statement = Statement.random(random, transactionOf(session).view(), ++lastTag);
+            Statement statement = workload.statement(random, transactionOf(session).view(), ++lastTag);
             execute(session, session.readCommitted ? statement.atReadCommitted() : statement);
         }
     }
@@ -125,7 +129,7 @@ final class Schedule {
         Transaction txn = transactionOf(session);
         Conflict conflict = session.readCommitted ? txn.advance() : Conflict.NONE;
         session.txn = session.inBlock ? txn : null;
-        start(session, Tree.QUERY, List.of());
+        start(session, workload.query(), List.of());
         if (!expect(session, conflict == Conflict.CERTAIN ? CONFLICT : txn.view().rows().toString(),
                 conflict == Conflict.POSSIBLE)) {
             abort(session);
@@ -399,7 +403,7 @@ final class Schedule {
     }
 
     private void start(Session session, String sql, List<Object> parameters) {
-        log.add(session.name + ": " + (sql.equals(Tree.QUERY) ? "read all" : sql)
+        log.add(session.name + ": " + (sql.equals(workload.query()) ? "read all" : sql)
                 + (parameters.isEmpty() ? "" : " with " + parameters));
         count("statements");
         session.client.start(sql, parameters);

@@ -10,6 +10,24 @@ import java.util.stream.IntStream;
 
 /** The runner of random {@link Schedule}s on an empty mount. */
 public final class Schedules {
+    /** What the sessions of a schedule do. */
+    public enum Kind {
+        /** They change and lock files. */
+        FILES,
+        /** They change and lock the rows of a permanent table. */
+        ROWS,
+        /** They change a permanent table's rows and its definition. */
+        DEFINITIONS
+    }
+
+    /** One schedule. */
+    interface Interleaving {
+        void run();
+
+        /** Returns the steps so far, with their results. */
+        String log();
+    }
+
     private Schedules() {}
 
     /**
@@ -18,7 +36,7 @@ public final class Schedules {
      * @param engines those of the servers of one database, which the sessions use in turn
      * @return the number of events of each kind
      */
-    public static Map<String, Integer> run(List<SqlEngine> engines, String mount, Random random, int minSchedules,
+    public static Map<String, Integer> run(Kind kind, List<SqlEngine> engines, String mount, Random random, int minSchedules,
             long minSeconds) {
         Map<String, Integer> counts = new TreeMap<>();
         Long only = Long.getLong("nokv.schedule");
@@ -31,7 +49,7 @@ public final class Schedules {
             activateLocks(clients);
             long end = System.nanoTime() + minSeconds * 1_000_000_000L;
             for (int done = 0; only == null ? done < minSchedules || System.nanoTime() - end < 0 : done < 1; done++) {
-                runOne(only == null ? random.nextLong() : only, clients, counts);
+                runOne(kind, only == null ? random.nextLong() : only, clients, counts);
                 counts.merge("schedules", 1, Integer::sum);
             }
         } finally {
@@ -42,14 +60,18 @@ public final class Schedules {
 
     /** In a database with several servers, plain writes take no locks until a statement has used a locking clause. */
     private static void activateLocks(List<Client> clients) {
-        for (String sql : List.of("INSERT INTO files (path) VALUES ('/first')", "SELECT 1 FROM files FOR UPDATE")) {
+        for (String sql : List.of("INSERT INTO files (path) VALUES ('/first') ON CONFLICT DO NOTHING", "SELECT 1 FROM files FOR UPDATE")) {
             clients.getFirst().start(sql, List.of());
             clients.getFirst().result();
         }
     }
 
-    private static void runOne(long seed, List<Client> clients, Map<String, Integer> counts) {
-        Schedule schedule = new Schedule(seed, clients, counts);
+    private static void runOne(Kind kind, long seed, List<Client> clients, Map<String, Integer> counts) {
+        Interleaving schedule = switch (kind) {
+            case FILES -> new Schedule(seed, Workload.FILES, clients, counts);
+            case ROWS -> new Schedule(seed, new TableWorkload(), clients, counts);
+            case DEFINITIONS -> new DefinitionSchedule(seed, clients, counts);
+        };
         try {
             schedule.run();
         } catch (Schedule.Unpredictable e) {

@@ -25,7 +25,7 @@ record Statement(String sql, List<Object> parameters, Selector selector, boolean
         WAIT, NOWAIT, SKIP
     }
 
-    /** A violation of a file system rule. Its message is the SQLSTATE. */
+    /** A violation of a file system rule or of a constraint. Its message is the SQLSTATE. */
     static final class Rejected extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -69,7 +69,7 @@ record Statement(String sql, List<Object> parameters, Selector selector, boolean
         };
     }
 
-    private static Node grown(Node node) {
+    static Node grown(Node node) {
         return node.with(node.size() + 1, node.mode(), node.state());
     }
 
@@ -115,7 +115,7 @@ record Statement(String sql, List<Object> parameters, Selector selector, boolean
         return new Node.Place(parent, names[names.length - 1]);
     }
 
-    private static void requireFree(Transaction txn, Node.Place place) {
+    static void requireFree(Transaction txn, Node.Place place) {
         if (txn.view().find(place).isPresent()) {
             throw new Rejected("23505");
         }

@@ -76,6 +76,30 @@ def reflect():
 
 
 @step
+def describe_tables():
+    psql("""CREATE TABLE boxes (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n serial, path text NOT NULL, label varchar(20) DEFAULT 'none',
+                width numeric(6, 2) CONSTRAINT wide CHECK (width > 0), UNIQUE (path, label));
+            CREATE INDEX by_width ON boxes (width, n);
+            CREATE UNIQUE INDEX by_n ON boxes (n);
+            COMMENT ON COLUMN boxes.path IS 'The image';
+            GRANT SELECT, INSERT ON boxes TO PUBLIC""")
+    try:
+        shows("\\d boxes", "id|bigint||not null|generated always as identity\n", "n|integer||not null|nextval('boxes_n_seq'",
+              "label|character varying(20)|||'none'", "width|numeric(6,2)|||\n")
+        shows("\\a\n\\d boxes", '"boxes_pkey" PRIMARY KEY, btree (id)', '"boxes_path_label_key" UNIQUE CONSTRAINT, btree (path, label)',
+              '"by_n" UNIQUE, btree (n)', '"by_width" btree (width, n)', '"wide" CHECK (width > 0)')
+        shows("\\d+ boxes", "|The image\n")
+        shows("\\d by_n", 'unique, btree, for table "nokv.boxes"')
+        for command in ("\\d", "\\dt", "\\dt+ box*"):
+            shows(command, "nokv|boxes|table|ada")
+        shows("\\di", "nokv|by_width|index|ada|boxes")
+        shows("\\dp boxes", "ada=arwdD/ada", "\n=ar/ada")
+        shows("BEGIN; ALTER TABLE boxes RENAME label TO class;\n\\d boxes", "class|character varying(20)", "btree (path, class)")
+    finally:
+        psql("DROP TABLE boxes")
+
+
+@step
 def complete():
     with Terminal() as terminal:
         for keys, expected in (("SELECT * FROM dent", "dentries"), ("SELECT * FROM all_m", "all_mounts."),

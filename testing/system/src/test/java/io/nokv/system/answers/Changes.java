@@ -15,7 +15,10 @@ import java.util.function.Supplier;
  */
 final class Changes {
     static final String CHANGE = "change";
-    static final String STATE = "SELECT 1, parent, name, size, mode, uid FROM entries UNION ALL SELECT 2, parent, name, size, mode, uid FROM kept";
+    static final String STATE = "SELECT 1, parent, name, size, mode, uid FROM entries UNION ALL SELECT 2, parent, name, size, mode, uid FROM kept"
+            + " UNION ALL SELECT 3, parent, name, size, mode, uid FROM saved"
+            // This branch reads an index, which must have followed the change.
+            + " UNION ALL SELECT 4, parent, name, size, 0, 0 FROM saved WHERE size BETWEEN 0 AND 2000000";
 
     private static final Scope ENTRIES = new Scope(
             List.of(column("parent", LONG), column("name", TEXT), column("inode", LONG), column("size", LONG),
@@ -44,7 +47,7 @@ final class Changes {
 
     Tree statement() {
         if (dice.oneIn(5)) {
-            return Tree.of(CHANGE, merge(dice.pick("entries", "kept AS entries")));
+            return Tree.of(CHANGE, merge(dice.pick("entries", "kept AS entries", "saved AS entries")));
         }
         Tree change = change();
         if (dice.oneIn(2)) {
@@ -68,7 +71,7 @@ final class Changes {
                 List.of(), null);
         Scope both = ENTRIES.and(source);
         return text("MERGE INTO ", table, " USING (SELECT parent, name || CASE WHEN size > ", dice.below(800),
-                " THEN 'new' ELSE '' END AS name, size FROM ", dice.pick("entries", "kept", "small"),
+                " THEN 'new' ELSE '' END AS name, size FROM ", dice.pick("entries", "kept", "small", "saved"),
                 " WHERE type = 'FILE' AND link_count = 1) AS s ON entries.parent = s.parent AND entries.name = s.name",
                 optional(" WHEN MATCHED AND ", expressions.of(BOOL, both, 2),
                         dice.pick(" THEN DELETE", " THEN DO NOTHING")),
@@ -82,7 +85,7 @@ final class Changes {
     private Tree change() {
         Tree which = text(" WHERE entries.type = 'FILE' AND entries.link_count = 1",
                 optional(" AND ", expressions.of(BOOL, ENTRIES, 2)));
-        String table = dice.pick("entries", "entries", "kept AS entries");
+        String table = dice.pick("entries", "entries", "kept AS entries", "saved AS entries", "saved AS entries");
         return switch (dice.below(7)) {
             case 0 -> text("DELETE FROM ", table, which);
             case 1 -> text("UPDATE ", table, " SET size = ", below(1_000_000, ENTRIES), optional(", mode = ",

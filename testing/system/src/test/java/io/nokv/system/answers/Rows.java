@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A small random tree of files, made in NoKV and copied into tables of the same columns in PostgreSQL. */
 final class Rows {
@@ -22,11 +23,17 @@ final class Rows {
     private static final Map<String, String> TYPES = Map.of("VARBINARY", "BYTEA", "DOUBLE", "DOUBLE PRECISION");
 
     private static final String COMMON_COLUMNS = "parent, name, inode, type, size, mode, uid, gid, link_count, mtime";
+    private static final String DECLARED_COLUMNS = "(parent bigint, name varchar, inode bigint DEFAULT 0,"
+            + " type varchar DEFAULT 'FILE', size bigint NOT NULL, mode bigint NOT NULL CHECK (mode < 4096), uid bigint NOT NULL, gid bigint,"
+            + " link_count bigint DEFAULT 1, mtime timestamptz, PRIMARY KEY (parent, name))";
+    /** The statements that create the permanent table {@code saved}, a copy of {@code entries} with indexes. */
+    private static final List<String> PERMANENT = List.of("CREATE TABLE saved " + DECLARED_COLUMNS,
+            "CREATE INDEX ON saved (size)", "CREATE INDEX ON saved (uid, gid)",
+            "INSERT INTO saved SELECT " + COMMON_COLUMNS + " FROM entries", "CREATE INDEX ON saved (inode)",
+            "CREATE INDEX ON saved (mtime DESC)", "CREATE UNIQUE INDEX ON saved (name, parent, type)");
     /** The statements that give a session the temporary table {@code kept}, a copy of {@code entries}, the view {@code small} and a sequence. */
     static final List<String> TEMPORARY = List.of(
-            "CREATE TEMP TABLE kept (parent bigint, name varchar, inode bigint DEFAULT 0,"
-                    + " type varchar DEFAULT 'FILE', size bigint NOT NULL, mode bigint NOT NULL, uid bigint NOT NULL, gid bigint,"
-                    + " link_count bigint DEFAULT 1, mtime timestamptz, PRIMARY KEY (parent, name))",
+            "CREATE TEMP TABLE kept " + DECLARED_COLUMNS,
             "INSERT INTO kept SELECT " + COMMON_COLUMNS + " FROM entries",
             "CREATE TEMP VIEW small AS SELECT " + COMMON_COLUMNS + " FROM entries WHERE size < 600",
             CountedQueries.CREATE);
@@ -116,7 +123,7 @@ final class Rows {
         }
         try (Statement theirs = postgres.createStatement(); Statement ours = nokv.createStatement()) {
             theirs.execute("CREATE UNIQUE INDEX ON entries (parent, name)");
-            for (String statement : TEMPORARY) {
+            for (String statement : Stream.concat(PERMANENT.stream(), TEMPORARY.stream()).toList()) {
                 theirs.execute(statement);
                 ours.execute(statement);
             }
