@@ -3,6 +3,7 @@ package io.nokv.jdbc;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.apache.calcite.avatica.AvaticaConnection;
@@ -38,6 +39,45 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     private Object property(DatabaseProperty property, Object otherwise) throws SQLException {
         return Errors.call(() -> ((NokvConnection) connection).client().getDatabaseProperties(connection.handle))
                 .getOrDefault(property, otherwise);
+    }
+
+    @Override
+    public ResultSet getTablePrivileges(String catalog, String schemaPattern, String tablePattern) throws SQLException {
+        return privileges("table_privileges", "", "table_name ILIKE ?", schemaPattern, tablePattern);
+    }
+
+    @Override
+    public ResultSet getColumnPrivileges(String catalog, String schema, String table, String columnPattern)
+            throws SQLException {
+        return privileges("column_privileges", "column_name AS \"COLUMN_NAME\", ",
+                "table_name ILIKE ? AND column_name ILIKE ?", exactly(schema), exactly(table), columnPattern);
+    }
+
+    /** Returns the pattern that matches only {@code name}, or null for null. */
+    private static String exactly(String name) {
+        return name == null ? null : name.replaceAll("[\\\\%_]", "\\\\$0");
+    }
+
+    /** Queries a view of information_schema, because Avatica has no request for privileges. A null pattern matches every name. */
+    private ResultSet privileges(String view, String column, String condition, String schemaPattern, String... patterns)
+            throws SQLException {
+        PreparedStatement query = connection.prepareStatement("SELECT CAST(NULL AS VARCHAR) AS \"TABLE_CAT\","
+                + " table_schema AS \"TABLE_SCHEM\", table_name AS \"TABLE_NAME\", " + column
+                + "grantor AS \"GRANTOR\", grantee AS \"GRANTEE\", privilege_type AS \"PRIVILEGE\","
+                + " is_grantable AS \"IS_GRANTABLE\" FROM information_schema." + view + " WHERE table_schema ILIKE ? AND "
+                + condition + " ORDER BY 2, 3, " + (column.isEmpty() ? "6, 5" : "4, 7, 6"));
+        try {
+            // As in getTables, no schema means the default one.
+            query.setString(1, schemaPattern == null ? "nokv" : schemaPattern);
+            for (int i = 0; i < patterns.length; i++) {
+                query.setString(i + 2, patterns[i] == null ? "%" : patterns[i]);
+            }
+            query.closeOnCompletion();
+            return query.executeQuery();
+        } catch (SQLException e) {
+            query.close();
+            throw e;
+        }
     }
 
     @Override

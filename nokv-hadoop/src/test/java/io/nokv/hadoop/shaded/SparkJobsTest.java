@@ -47,7 +47,7 @@ class SparkJobsTest {
     private static List<String> guide(String language) throws IOException {
         String page = Files.readString(SourceTree.resolve("docs/guides/spark.md"))
                 .replace("localhost:8090", server.grpcAddress())
-                .replace("localhost:5432", server.postgresAddress())
+                .replace("localhost:8432", server.postgresAddress())
                 .replace("http://localhost:9000", minio.endpoint().toString())
                 .replaceAll("/opt/nokv-hadoop-[\\d.]+-all\\.jar", PythonSession.hadoopJar().toString());
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(page).results()

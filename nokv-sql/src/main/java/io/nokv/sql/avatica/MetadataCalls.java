@@ -90,7 +90,7 @@ abstract class MetadataCalls implements ProtobufMeta {
     @Override
     public MetaResultSet getIndexInfo(ConnectionHandle ch, String catalog, String schema, String table, boolean unique,
             boolean approximate) {
-        return on(ch.id, c -> answer(c, new MetadataRows(c.session.catalog()).indexInfo(schema, table,
+        return on(ch.id, c -> answer(c, new MetadataRows(c.session.catalog()).indexInfo(schema, table, unique,
                 unique ? List.of() : c.session.indexes())));
     }
 

@@ -62,15 +62,20 @@ final class MetadataRows {
     private List<Found> tables(Meta.Pat schema, Meta.Pat name) {
         List<String> schemas = schema.s == null ? List.of(catalog.schema()) : schemaNames(schema);
         return schemas.stream()
-                .flatMap(s -> catalog.tables().stream().filter(t -> Like.matches(name, t.name()))
+                .flatMap(s -> catalog.tables().stream().filter(t -> isIn(s, t) && Like.matches(name, t.name()))
                         .sorted(Comparator.comparing(SqlCatalog.Table::name)).map(t -> new Found(s, t)))
                 .toList();
+    }
+
+    /** A user's table belongs to one mount, so only the default schema has it. */
+    private boolean isIn(String schema, SqlCatalog.Table table) {
+        return table.definition() == null || schema.equals(catalog.schema());
     }
 
     private List<Found> table(String schema, String name) {
         String wanted = schema == null || schema.isEmpty() ? catalog.schema() : schema;
         return schemaNames(Meta.Pat.of(null)).stream().filter(wanted::equalsIgnoreCase)
-                .flatMap(s -> catalog.tables().stream().filter(t -> t.name().equalsIgnoreCase(name))
+                .flatMap(s -> catalog.tables().stream().filter(t -> isIn(s, t) && t.name().equalsIgnoreCase(name))
                         .map(t -> new Found(s, t)))
                 .toList();
     }
@@ -138,11 +143,13 @@ final class MetadataRows {
             default -> null;
         };
         int size = WireTypes.columnSize(c);
+        SqlCatalog.Definition own = t.definition();
         return row(null, schema, t.name(), c.label(), WireTypes.jdbcType(c.type()),
                 WireTypes.typeName(c.type()), size, null, digits, radix,
-                c.nullable() ? DatabaseMetaData.columnNullable : DatabaseMetaData.columnNoNulls, c.remarks(), null,
+                c.nullable() ? DatabaseMetaData.columnNullable : DatabaseMetaData.columnNoNulls, c.remarks(),
+                own == null ? null : own.defaults().get(c.label()),
                 null, null, sized ? (Integer) size : null, ordinal, c.nullable() ? "YES" : "NO", null, null, null,
-                null, "NO", "NO");
+                null, own != null && own.numbered().contains(c.label()) ? "YES" : "NO", "NO");
     }
 
     Answer primaryKeys(String schema, String name) {
@@ -152,26 +159,28 @@ final class MetadataRows {
             List<String> byName = t.primaryKey().stream().sorted().toList();
             for (String column : byName) {
                 rows.add(row(null, found.schema(), t.name(), column, (short) (t.primaryKey().indexOf(column) + 1),
-                        t.name() + "_pk"));
+                        t.keyName()));
             }
         }
         return new Answer(columns("TABLE_CAT", String.class, "TABLE_SCHEM", String.class, "TABLE_NAME", String.class,
                 "COLUMN_NAME", String.class, "KEY_SEQ", short.class, "PK_NAME", String.class), rows);
     }
 
-    /** The primary key, and {@code indexes}. */
-    Answer indexInfo(String schema, String name, List<SqlCatalog.Index> indexes) {
+    /** Lists the primary key, and then the unique indexes before the others. {@code ofBuiltIn} are the indexes of the built-in tables. */
+    Answer indexInfo(String schema, String name, boolean onlyUnique, List<SqlCatalog.Index> ofBuiltIn) {
         List<Object> rows = new ArrayList<>();
         for (Found found : table(schema, name)) {
             SqlCatalog.Table t = found.table();
             short ordinal = 0;
             for (String column : t.primaryKey()) {
-                rows.add(row(null, found.schema(), t.name(), false, null, t.name() + "_pk",
+                rows.add(row(null, found.schema(), t.name(), false, null, t.keyName(),
                         DatabaseMetaData.tableIndexOther, ++ordinal, column, "A", 0L, 0L, null));
             }
-            indexes.stream().filter(index -> index.table().equals(t.name()))
-                    .sorted(Comparator.comparing(SqlCatalog.Index::name))
-                    .forEach(index -> rows.add(row(null, found.schema(), t.name(), true, null, index.name(),
+            (t.definition() == null ? ofBuiltIn : t.definition().indexes()).stream()
+                    .filter(index -> index.table().equals(t.name()) && (index.unique() || !onlyUnique))
+                    .sorted(Comparator.comparing((SqlCatalog.Index index) -> !index.unique())
+                            .thenComparing(SqlCatalog.Index::name))
+                    .forEach(index -> rows.add(row(null, found.schema(), t.name(), !index.unique(), null, index.name(),
                             DatabaseMetaData.tableIndexOther, (short) index.position(), index.column(),
                             index.descending() ? "D" : "A", 0L, 0L,
                             index.condition())));

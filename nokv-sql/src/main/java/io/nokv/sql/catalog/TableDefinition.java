@@ -2,7 +2,6 @@ package io.nokv.sql.catalog;
 
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlCatalog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -212,14 +211,6 @@ public record TableDefinition(String name, String label, String comment, List<Ta
                 .mapToObj(i -> new Field(i + 1, columns.get(i).name(), null, null, Identity.NONE, null)).toList();
         return new TableDefinition(name, name, "", columns, fields, List.of(), List.of(), onCommit, columns.size() + 1,
                 null);
-    }
-
-    /** Returns the table as JDBC's metadata describe it. */
-    public SqlCatalog.Table shown() {
-        return new SqlCatalog.Table(name, SqlCatalog.TEMPORARY_TABLE, "",
-                columns.stream().map(column -> column.shown(name)).toList(),
-                indexes.stream().filter(Index::primary).flatMap(index -> index.columns.stream())
-                        .map(column -> columns.get(column).name()).toList());
     }
 
     /** One form of a table in the planner's catalog. */

@@ -2,32 +2,69 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The relations and indexes that one session sees, as drivers describe them. */
 record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
-    SqlCatalog extend(SqlCatalog builtIn) {
+    SqlCatalog extend(SqlCatalog builtIn, Supplier<List<TableDefinition>> permanent) {
         TempDefinitions own = temporary.current().definitions();
         List<SqlCatalog.Table> tables = new ArrayList<>();
-        own.tables().values().forEach(table -> tables.add(table.shown()));
+        own.tables().values().forEach(table -> tables.add(shown(table)));
         own.views().values().forEach(view -> tables.add(view.shown()));
         try {
             Stream.concat(builtIn.tables().stream(), views.all().stream().map(ViewDefinition::shown))
                     .filter(table -> !own.has(table.name())).forEach(tables::add);
+            permanent.get().stream().filter(table -> !own.has(table.name())).map(SessionCatalog::shown).forEach(tables::add);
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
         return new SqlCatalog(builtIn.schema(), builtIn.twins(), tables, builtIn.functions());
     }
 
+    private static SqlCatalog.Table shown(TableDefinition table) {
+        List<Column> columns = new ArrayList<>();
+        Map<String, String> defaults = new HashMap<>();
+        Set<String> numbered = new HashSet<>();
+        for (TableDefinition.Field field : table.fields()) {
+            columns.add(table.columns().get(columns.size()).shown(table.label()).withLabel(field.label()));
+            if (field.initial() != null && field.identity() == TableDefinition.Identity.NONE) {
+                defaults.put(field.label(), field.initial());
+            }
+            if (field.sequence() != null) {
+                numbered.add(field.label());
+            }
+        }
+        List<SqlCatalog.Index> indexes = new ArrayList<>();
+        for (TableDefinition.Index index : table.secondaryIndexes()) {
+            int position = 0;
+            for (int column : index.columns()) {
+                indexes.add(new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(), null, ++position,
+                        index.descending().contains(column), index.unique()));
+            }
+        }
+        TableDefinition.Index key = table.primaryKey();
+        return new SqlCatalog.Table(table.label(), table.isTemporary() ? SqlCatalog.TEMPORARY_TABLE : "TABLE",
+                table.comment(), columns,
+                key == null ? List.of() : key.columns().stream().map(column -> columns.get(column).label()).toList(),
+                new SqlCatalog.Definition(key == null ? "" : key.name(), defaults, numbered, indexes));
+    }
+
+    /** Returns the indexes of the built-in tables. */
     List<SqlCatalog.Index> indexes() {
         try (NamespaceView view = views.namespace().view(0)) {
             List<SqlCatalog.Index> columns = new ArrayList<>();

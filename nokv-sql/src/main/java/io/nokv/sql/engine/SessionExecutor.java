@@ -416,7 +416,7 @@ final class SessionExecutor implements SqlExecutor {
 
     @Override
     public SqlCatalog catalog() {
-        return new SessionCatalog(views, context.temporary).extend(engine.catalog());
+        return new SessionCatalog(views, context.temporary).extend(engine.catalog(), context::tables);
     }
 
     @Override

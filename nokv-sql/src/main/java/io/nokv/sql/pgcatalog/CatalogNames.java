@@ -25,7 +25,9 @@ public final class CatalogNames implements ObjectNames {
     public String name(Column.Type type, long oid, Frame frame) {
         CatalogSnapshot catalog = CatalogSnapshot.of(frame);
         Optional<String> name = switch (type) {
-            case REGCLASS -> catalog.relations().find(oid).map(Relation::shortName);
+            case REGCLASS -> catalog.relations().find(oid).map(relation -> catalog.relations().isVisible(relation)
+                    ? relation.shortName()
+                    : relation.qualifiedName());
             case REGTYPE -> CatalogType.find(oid).map(CatalogType::sqlName);
             case REGPROC -> Routines.find(oid).map(Routine::name);
             case REGPROCEDURE -> Routines.find(oid).map(Routine::signature);
@@ -68,7 +70,11 @@ public final class CatalogNames implements ObjectNames {
         }
         List<String> parts = Identifiers.split(text);
         String name = parts.getLast();
-        Schema schema = parts.size() == 1 ? null : Schema.named(parts.get(parts.size() - 2)).orElse(null);
+        String qualifier = parts.size() == 1 ? "" : parts.get(parts.size() - 2);
+        // Statements accept PostgreSQL's default schema in the name of a permanent table.
+        Schema schema = type == Column.Type.REGCLASS && qualifier.equals("public")
+                ? Schema.NOKV
+                : Schema.named(qualifier).orElse(null);
         if ((parts.size() > 1 && schema == null) || parts.size() > 3
                 || (parts.size() == 3 && !parts.getFirst().equals(catalog.database()))) {
             return null;

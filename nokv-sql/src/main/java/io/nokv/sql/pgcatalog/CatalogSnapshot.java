@@ -2,9 +2,11 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TempDefinitions;
@@ -15,6 +17,7 @@ import io.nokv.sql.expr.Frame;
 import io.nokv.sql.setting.Setting;
 import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.setting.Settings;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +26,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * namespace. Used by one thread.
  */
 final class CatalogSnapshot {
-    /** The role that owns all tables. It exists even if no user has this name. */
+    /** The role that owns the built-in tables. It exists even if no user has this name. */
     static final String OWNER = "nokv";
 
     /** A user or role with its OID. */
@@ -41,6 +46,14 @@ final class CatalogSnapshot {
         }
     }
 
+    /**
+     * The privileges of a role on a table.
+     *
+     * @param grantee null for PUBLIC
+     * @param letters as in an ACL item
+     */
+    record TableGrant(@Nullable Role grantee, String letters) {}
+
     private final Execution execution;
     private final Map<SystemTable, List<Object[]>> rows = new HashMap<>();
     /** The values that this statement has assigned with set_config. */
@@ -48,6 +61,7 @@ final class CatalogSnapshot {
     private @Nullable Relations relations;
     private @Nullable List<ViewDefinition> views;
     private @Nullable Map<String, Role> roles;
+    private @Nullable Map<Long, Role> rolesById;
     private @Nullable Map<String, Long> databases;
 
     private CatalogSnapshot(Execution execution) {
@@ -75,7 +89,7 @@ final class CatalogSnapshot {
     Relations relations() {
         if (relations == null) {
             relations = Relations.with(IndexDefinition.of(execution.views().current(), database()), views(),
-                    temporary());
+                    StoredTables.all(execution.views().current(), database()), temporary());
         }
         return relations;
     }
@@ -165,8 +179,70 @@ final class CatalogSnapshot {
         return role.user;
     }
 
-    /** Returns a user's privileges on a relation as the letters of an ACL item. A grant on any directory of the mount counts. */
+    private @Nullable Role roleWithId(long id) {
+        if (rolesById == null) {
+            rolesById = roles().values().stream()
+                    .collect(Collectors.toMap(role -> role.user.id(), role -> role, (first, _) -> first));
+        }
+        return rolesById.get(id);
+    }
+
+    /** Returns the owner of a relation. The role {@link #OWNER} stands for an owner that the user cannot see. */
+    Role owner(Relation relation) {
+        StoredTable table = relation.stored();
+        Role owner = table == null ? null : roleWithId(table.owner());
+        return owner != null ? owner : Objects.requireNonNull(roles().get(OWNER));
+    }
+
+    /** Returns the grants on a permanent table, or the effective privileges on any other relation. Omits the roles that the user cannot see. */
+    List<TableGrant> grants(Relation relation) {
+        StoredTable table = relation.stored();
+        if (table == null) {
+            return roles().values().stream().map(role -> new TableGrant(role, privileges(role.user, relation)))
+                    .filter(grant -> !grant.letters.isEmpty()).toList();
+        }
+        List<TableGrant> grants = new ArrayList<>(List.of(new TableGrant(owner(relation), relation.access().superuser())));
+        for (StoredTable.Access access : table.grants()) {
+            Role grantee = roleWithId(access.grantee());
+            if (access.grantee() == StoredTable.PUBLIC || (grantee != null && access.grantee() != table.owner())) {
+                grants.add(new TableGrant(grantee, TablePrivilege.letters(access.privileges())));
+            }
+        }
+        return grants;
+    }
+
+    /** Returns whether a user may grant the privileges on a relation. */
+    boolean mayGrant(User user, Relation relation) {
+        StoredTable table = relation.stored();
+        return user.administrator() || (table != null && (bits(user, table) & StoredTable.OWN) != 0);
+    }
+
+    /** Returns a user's privileges as bits of {@link StoredTable}. Those of the session's user are today's, also in a pinned session. */
+    private int bits(User user, StoredTable table) {
+        if (user.name().equals(execution.user())) {
+            return execution.views().current().tables(database()).privileges(table);
+        }
+        if (!user.sees(database())) {
+            return 0;
+        }
+        LongPredicate isHeld = id -> {
+            Role role = roleWithId(id);
+            return id == StoredTable.PUBLIC || (role != null && PrivilegeFunctions.isMember(this, user, role.name()));
+        };
+        return table.owner() != StoredTable.PUBLIC && isHeld.test(table.owner())
+                ? StoredTable.ALL | StoredTable.OWN
+                : table.grants().stream().filter(access -> isHeld.test(access.grantee()))
+                        .mapToInt(StoredTable.Access::privileges).reduce(0, (a, b) -> a | b);
+    }
+
+    /**
+     * Returns a user's privileges on a relation as the letters of an ACL item. For a built-in table, a grant on any directory of the mount counts.
+     */
     String privileges(User user, Relation relation) {
+        StoredTable table = relation.stored();
+        if (table != null && relation.kind() == Relation.Kind.TABLE && !user.administrator()) {
+            return TablePrivilege.letters(bits(user, table));
+        }
         if (user.administrator()) {
             return relation.access().superuser();
         }

@@ -13,8 +13,11 @@ import static io.nokv.sql.api.Column.Type.REGROLE;
 import static io.nokv.sql.api.Column.Type.REGTYPE;
 import static io.nokv.sql.api.Column.Type.TEXT;
 
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
@@ -36,6 +39,7 @@ final class DescriptionFunctions {
         definitions(into);
         comments(into);
         visibility(into);
+        sizes(into);
         absentObjects(into);
         for (Column.Type type : List.of(REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE)) {
             into.add("to_" + type.name().toLowerCase(Locale.ROOT), type, List.of(TEXT),
@@ -104,18 +108,17 @@ final class DescriptionFunctions {
                     (_, a) -> Routines.find(a.number(0)).map(Routine::argumentList).orElse(null));
         }
         into.add("pg_get_serial_sequence", TEXT, List.of(TEXT, TEXT), (catalog, a) -> {
-            requireColumn(catalog.relations().find(CatalogNames.require(REGCLASS, a.text(0), catalog)).orElseThrow(),
-                    a.text(1));
-            return SequenceFunctions.ofColumn(catalog, a.text(0), a.text(1));
+            Relation table = catalog.relations().find(CatalogNames.require(REGCLASS, a.text(0), catalog)).orElseThrow();
+            return catalog.relations().sequenceOf(table, requireColumn(table, a.text(1))).map(Relation::qualifiedName)
+                    .orElse(null);
         });
     }
 
-    /** Fails with 42703 if the relation has no such column. */
-    static void requireColumn(Relation relation, String column) {
-        if (relation.columns().stream().noneMatch(each -> each.name().equalsIgnoreCase(column))) {
-            throw SqlState.UNDEFINED_COLUMN
-                    .failure("column \"" + column + "\" of relation \"" + relation.name() + "\" does not exist");
-        }
+    /** Returns a column by its name. Fails with 42703 if the relation has no such column. */
+    static Attribute requireColumn(Relation relation, String column) {
+        return relation.columns().stream().filter(each -> each.name().equalsIgnoreCase(column)).findFirst()
+                .orElseThrow(() -> SqlState.UNDEFINED_COLUMN
+                        .failure("column \"" + column + "\" of relation \"" + relation.name() + "\" does not exist"));
     }
 
     private static String formatType(Arguments a) {
@@ -135,8 +138,8 @@ final class DescriptionFunctions {
     }
 
     private static @Nullable String constraintDefinition(CatalogSnapshot catalog, Arguments a) {
-        return catalog.relations().primaryKeys().stream().filter(key -> key.constraintOid() == a.number(0)).findFirst()
-                .map(Relation::index).map(index -> "PRIMARY KEY " + index.columnList()).orElse(null);
+        return catalog.relations().constraint(a.number(0))
+                .map(constraint -> constraint.definition(a.count() > 1 && a.isTrue(1))).orElse(null);
     }
 
     private static void comments(CatalogFunctions into) {
@@ -158,7 +161,7 @@ final class DescriptionFunctions {
     private static void visibility(CatalogFunctions into) {
         into.add("pg_table_is_visible", BOOLEAN, List.of(OID),
                 (catalog, a) -> catalog.relations().find(a.number(0))
-                        .map(relation -> relation.schema().isInSearchPath()).orElse(null));
+                        .map(catalog.relations()::isVisible).orElse(null));
         into.add("pg_type_is_visible", BOOLEAN, List.of(OID),
                 (_, a) -> CatalogType.find(a.number(0)).map(_ -> true).orElse(null));
         into.add("pg_function_is_visible", BOOLEAN, List.of(OID),
@@ -170,7 +173,38 @@ final class DescriptionFunctions {
         }
     }
 
-    /** Registers the functions about objects and figures that NoKV does not have, such as triggers, SQL text of built-in views, and sizes. */
+    private static void sizes(CatalogFunctions into) {
+        for (String name : List.of("pg_relation_size", "pg_table_size")) {
+            into.add(name, BIGINT, List.of(REGCLASS), (catalog, a) -> size(catalog, a.number(0), true, false));
+        }
+        into.add("pg_indexes_size", BIGINT, List.of(REGCLASS), (catalog, a) -> size(catalog, a.number(0), false, true));
+        into.add("pg_total_relation_size", BIGINT, List.of(REGCLASS),
+                (catalog, a) -> size(catalog, a.number(0), true, true));
+    }
+
+    /** Returns the bytes of a permanent table or its index. Returns null for other relations, and unless the user may read the table. */
+    private static @Nullable Long size(CatalogSnapshot catalog, long oid, boolean ofItself, boolean ofIndexes) {
+        Relation relation = catalog.relations().find(oid).orElse(null);
+        StoredTable table = relation == null || relation.kind() == Relation.Kind.SEQUENCE ? null : relation.stored();
+        if (relation == null || table == null) {
+            return null;
+        }
+        TableReader reader = catalog.execution().views().current().tables(catalog.database());
+        if ((reader.privileges(table) & StoredTable.SELECT) == 0) {
+            return null;
+        }
+        TableReader.Size size = reader.size(table);
+        if (relation.index() == null) {
+            long ofRows = size.bytes().getFirst();
+            return (ofItself ? ofRows : 0) + (ofIndexes ? size.totalBytes() - ofRows : 0);
+        }
+        // A primary key orders the rows themselves, and takes no space of its own.
+        int position = Objects.requireNonNull(relation.definition()).secondaryIndexes().stream()
+                .map(TableDefinition.Index::name).toList().indexOf(relation.name());
+        return ofItself && position >= 0 ? size.bytes().get(1 + position) : 0;
+    }
+
+    /** Registers the functions about objects and figures that NoKV does not have, such as triggers and the sizes of databases. */
     private static void absentObjects(CatalogFunctions into) {
         CatalogFunctions.Body unknown = (_, _) -> null;
         for (String name : List.of("pg_get_triggerdef", "pg_get_ruledef")) {
@@ -183,9 +217,6 @@ final class DescriptionFunctions {
         }
         into.add("pg_describe_object", TEXT, List.of(OID, OID, INTEGER), unknown);
         into.add("shobj_description", TEXT, List.of(OID, NAME), unknown);
-        for (String name : List.of("pg_relation_size", "pg_table_size", "pg_indexes_size", "pg_total_relation_size")) {
-            into.add(name, BIGINT, List.of(REGCLASS), unknown);
-        }
         for (String name : List.of("pg_database_size", "pg_tablespace_size")) {
             into.add(name, BIGINT, List.of(OID), unknown);
             into.add(name, BIGINT, List.of(NAME), unknown);

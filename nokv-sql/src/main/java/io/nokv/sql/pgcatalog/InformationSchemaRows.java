@@ -2,14 +2,17 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.TableDefinition.Identity;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
+import io.nokv.sql.pgcatalog.CatalogSnapshot.TableGrant;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Kind;
 import io.nokv.sql.pgcatalog.SystemRows.Row;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The views of information_schema. As in PostgreSQL, they omit the tables on which the user has no privilege. */
 final class InformationSchemaRows {
@@ -37,7 +40,8 @@ final class InformationSchemaRows {
         views.accept("views", InformationSchemaRows::views);
         views.accept("columns", InformationSchemaRows::columns);
         views.accept("table_constraints", InformationSchemaRows::constraints);
-        views.accept("constraint_table_usage", in -> in.primaryKeys().forEach(in::constraint));
+        views.accept("constraint_table_usage", in -> in.keys().forEach(in::constraint));
+        views.accept("check_constraints", InformationSchemaRows::checks);
         views.accept("key_column_usage", in -> in.keyColumns(true));
         views.accept("constraint_column_usage", in -> in.keyColumns(false));
         views.accept("table_privileges", InformationSchemaRows::tablePrivileges);
@@ -113,10 +117,23 @@ final class InformationSchemaRows {
                         .set("column_default", column.initial()).set("ordinal_position", ++number)
                         .set("is_nullable", yesOrNo(column.nullable()))
                         .set("dtd_identifier", Integer.toString(number)).set("is_self_referencing", NO)
-                        .set("is_identity", NO).set("identity_cycle", NO).set("is_generated", "NEVER")
+                        .set("is_generated", "NEVER")
                         .set("is_updatable", yesOrNo(table.access().superuser().contains("w")));
                 precision(row, column);
+                identity(row, column);
             }
+        }
+    }
+
+    private static void identity(Row row, Attribute column) {
+        SequenceDefinition sequence = column.identity() == Identity.NONE ? null : column.sequence();
+        row.set("is_identity", yesOrNo(sequence != null)).set("identity_cycle", yesOrNo(sequence != null && sequence.cycles()));
+        if (sequence != null) {
+            row.set("identity_generation", column.identity().name().replace('_', ' '))
+                    .set("identity_start", Long.toString(sequence.start()))
+                    .set("identity_increment", Long.toString(sequence.increment()))
+                    .set("identity_maximum", Long.toString(sequence.max()))
+                    .set("identity_minimum", Long.toString(sequence.min()));
         }
     }
 
@@ -130,7 +147,9 @@ final class InformationSchemaRows {
             case "int2", "int4", "int8" -> row.set("numeric_precision", Byte.SIZE * column.type().size())
                     .set("numeric_precision_radix", 2).set("numeric_scale", 0);
             case "float4" -> row.set("numeric_precision", 24).set("numeric_precision_radix", 2);
-            case "timestamptz" -> row.set("datetime_precision", 3);
+            case "float8" -> row.set("numeric_precision", 53).set("numeric_precision_radix", 2);
+            case "date" -> row.set("datetime_precision", 0);
+            case "time", "timestamp", "timestamptz" -> row.set("datetime_precision", 3);
             default -> {
                 if (column.modifier() > 0 && column.type().name().equals("numeric")) {
                     int digits = column.modifier() - CatalogType.MODIFIER_OFFSET;
@@ -144,29 +163,44 @@ final class InformationSchemaRows {
         }
     }
 
-    private List<Relation> primaryKeys() {
-        return catalog.relations().primaryKeys().stream()
-                .filter(key -> isVisible(Objects.requireNonNull(key.index()).table()))
-                .toList();
+    private List<Constraint> visibleConstraints() {
+        return catalog.relations().constraints().stream().filter(constraint -> isVisible(constraint.table())).toList();
     }
 
-    private Row constraint(Relation key) {
-        return name(row(Objects.requireNonNull(key.index()).table()), "constraint", key.schema(), key.name());
+    /** Returns the PRIMARY KEY and UNIQUE constraints. */
+    private List<Constraint> keys() {
+        return visibleConstraints().stream().filter(constraint -> constraint.condition() == null).toList();
+    }
+
+    private Row constraint(Constraint constraint) {
+        return name(row(constraint.table()), "constraint", constraint.table().schema(), constraint.name());
     }
 
     private void constraints() {
-        for (Relation key : primaryKeys()) {
-            constraint(key).set("constraint_type", "PRIMARY KEY").set("is_deferrable", NO).set("initially_deferred", NO)
-                    .set("enforced", YES);
+        for (Constraint constraint : visibleConstraints()) {
+            constraint(constraint).set("constraint_type", constraint.type().label()).set("is_deferrable", NO)
+                    .set("initially_deferred", NO).set("enforced", YES)
+                    .set("nulls_distinct", constraint.type() == Constraint.Type.UNIQUE ? YES : null);
         }
     }
 
+    private void checks() {
+        for (Constraint check : visibleConstraints()) {
+            if (check.condition() != null) {
+                name(rows.add(), "constraint", check.table().schema(), check.name()).set("check_clause",
+                        "(" + check.condition() + ")");
+            }
+        }
+    }
+
+    /** Lists the columns of the keys with their positions, or those of all constraints without. */
     private void keyColumns(boolean withPosition) {
-        for (Relation key : primaryKeys()) {
-            for (int i = 0; i < key.columns().size(); i++) {
-                Row row = constraint(key).set("column_name", key.columns().get(i).name());
+        for (Constraint constraint : withPosition ? keys() : visibleConstraints()) {
+            int position = 0;
+            for (String column : constraint.columnNames()) {
+                Row row = constraint(constraint).set("column_name", column);
                 if (withPosition) {
-                    row.set("ordinal_position", i + 1);
+                    row.set("ordinal_position", ++position);
                 }
             }
         }
@@ -178,31 +212,32 @@ final class InformationSchemaRows {
 
     private void columnPrivileges() {
         forEachGrant((table, privilege, role) -> {
-            if (privilege != TablePrivilege.DELETE) {
+            if (privilege != TablePrivilege.DELETE && privilege != TablePrivilege.TRUNCATE) {
                 table.columns().forEach(column -> grant(table, privilege, role).set("column_name", column.name()));
             }
         });
     }
 
     private interface GrantAction {
-        void accept(Relation table, TablePrivilege privilege, Role role);
+        /** @param role null for PUBLIC */
+        void accept(Relation table, TablePrivilege privilege, @Nullable Role role);
     }
 
     private void forEachGrant(GrantAction action) {
         for (Relation table : visible()) {
             if (!table.schema().isSystem()) {
-                for (Role role : catalog.roles().values()) {
+                for (TableGrant grant : catalog.grants(table)) {
                     catalog.execution().tick();
-                    TablePrivilege.in(catalog.privileges(role.user(), table))
-                            .forEach(privilege -> action.accept(table, privilege, role));
+                    TablePrivilege.in(grant.letters()).forEach(privilege -> action.accept(table, privilege, grant.grantee()));
                 }
             }
         }
     }
 
-    private Row grant(Relation table, TablePrivilege privilege, Role role) {
-        return row(table).set("grantor", CatalogSnapshot.OWNER).set("grantee", role.name())
-                .set("privilege_type", privilege.name()).set("is_grantable", yesOrNo(role.user().administrator()));
+    private Row grant(Relation table, TablePrivilege privilege, @Nullable Role role) {
+        return row(table).set("grantor", catalog.owner(table).name()).set("grantee", role == null ? "PUBLIC" : role.name())
+                .set("privilege_type", privilege.name())
+                .set("is_grantable", yesOrNo(role != null && catalog.mayGrant(role.user(), table)));
     }
 
     private Row row(Routine routine) {

@@ -10,7 +10,7 @@ import java.util.zip.CRC32;
  * Of two names with the same hash, the second one gets the next free number.
  */
 final class Oids {
-    /** The role that owns all tables. */
+    /** The role that owns the built-in tables. */
     static final long OWNER = 10;
     static final long HEAP = 2;
     static final long BTREE = 403;

@@ -86,7 +86,7 @@ final class PrivilegeFunctions {
             if (!known.contains(privilege)) {
                 throw SqlState.INVALID_PARAMETER.failure("unrecognized privilege type: \"" + item.strip() + "\"");
             }
-            any |= held.contains(privilege) && (mayGrant || text.equals(privilege));
+            any |= held.contains(mayGrant ? privilege : text);
         }
         return any;
     }
@@ -112,7 +112,9 @@ final class PrivilegeFunctions {
 
     private static @Nullable List<String> onTable(CatalogSnapshot catalog, User user, Arguments a) {
         return relation(catalog, a)
-                .map(table -> TablePrivilege.in(catalog.privileges(user, table)).stream().map(Enum::name).toList())
+                .map(table -> TablePrivilege.in(catalog.privileges(user, table)).stream().map(Enum::name)
+                        .flatMap(name -> catalog.mayGrant(user, table) ? Stream.of(name, name + GRANT_OPTION) : Stream.of(name))
+                        .toList())
                 .orElse(null);
     }
 

@@ -1,5 +1,9 @@
 package io.nokv.sql.pgcatalog;
 
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.catalog.TableDefinition.Identity;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -8,14 +12,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table, view or index.
+ * A table, view, index or sequence.
  *
  * @param index null unless it is an index
+ * @param definition the user's table that the relation is or belongs to; null for any other relation
  */
 record Relation(long oid, Schema schema, String name, Kind kind, @Nullable String remarks, List<Attribute> columns,
-        Access access, @Nullable Index index) {
+        Access access, @Nullable Index index, @Nullable TableDefinition definition) {
+    Relation(long oid, Schema schema, String name, Kind kind, @Nullable String remarks, List<Attribute> columns,
+            Access access) {
+        this(oid, schema, name, kind, remarks, columns, access, null, null);
+    }
+
     enum Kind {
-        TABLE("r"), VIEW("v"), INDEX("i");
+        TABLE("r"), VIEW("v"), INDEX("i"), SEQUENCE("S");
 
         private final String code;
 
@@ -34,13 +44,19 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
      *
      * @param modifier the value of {@code pg_attribute.atttypmod}
      * @param initial the expression of its default; null if an INSERT must give a value
+     * @param sequence null unless it is a serial or identity column
      */
     record Attribute(String name, CatalogType type, int modifier, boolean nullable, @Nullable String remarks,
-            @Nullable String initial) {}
+            @Nullable String initial, Identity identity, @Nullable SequenceDefinition sequence) {
+        Attribute(String name, CatalogType type, int modifier, boolean nullable, @Nullable String remarks,
+                @Nullable String initial) {
+            this(name, type, modifier, nullable, remarks, initial, Identity.NONE, null);
+        }
+    }
 
     /**
      * The statements that the relation supports, as the letters of an ACL item: {@code a} INSERT, {@code r} SELECT, {@code w} UPDATE, {@code d}
-     * DELETE.
+     * DELETE, {@code D} TRUNCATE.
      *
      * @param reader those for a user who may read the mount
      * @param writer those for a user who may change it
@@ -48,6 +64,7 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
      */
     record Access(String reader, String writer, String superuser) {
         static final Access READ_ONLY = new Access("r", "r", "r");
+        static final Access NONE = new Access("", "", "");
     }
 
     /**
@@ -78,12 +95,13 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
         return new Relation(oid, index.table.schema, name, Kind.INDEX, null,
                 index.columns().stream().map(key -> new Attribute(key.name, key.type, key.modifier, true, null, null))
                         .toList(),
-                new Access("", "", ""), index);
+                Access.NONE, index, index.table.definition);
     }
 
-    /** Returns the OID of the constraint that a primary key's index enforces. */
-    long constraintOid() {
-        return oid + 1;
+    /** Returns the storage of the permanent table that the relation is or belongs to, or null. */
+    @Nullable
+    StoredTable stored() {
+        return definition == null || definition.stored() == null ? null : definition.stored().table();
     }
 
     String qualifiedName() {

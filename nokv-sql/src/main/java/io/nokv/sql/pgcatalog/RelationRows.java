@@ -1,5 +1,9 @@
 package io.nokv.sql.pgcatalog;
 
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
+import io.nokv.sql.pgcatalog.CatalogSnapshot.TableGrant;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Kind;
 import java.util.List;
@@ -20,6 +24,7 @@ final class RelationRows {
         tables.accept("pg_attrdef", RelationRows::defaults);
         tables.accept("pg_index", RelationRows::indexes);
         tables.accept("pg_constraint", RelationRows::constraints);
+        tables.accept("pg_sequence", RelationRows::sequences);
         tables.accept("pg_description", RelationRows::descriptions);
         tables.accept("pg_tables", RelationRows::tables);
         tables.accept("pg_views", RelationRows::views);
@@ -41,29 +46,36 @@ final class RelationRows {
             long method = switch (relation.kind()) {
                 case TABLE -> Oids.HEAP;
                 case INDEX -> Oids.BTREE;
-                case VIEW -> 0;
+                case VIEW, SEQUENCE -> 0;
             };
+            TableDefinition table = relation.kind() == Kind.TABLE ? relation.definition() : null;
             rows.add().set("oid", relation.oid()).set("relname", relation.name())
-                    .set("relnamespace", relation.schema().oid()).set("relowner", Oids.OWNER).set("relam", method)
+                    .set("relnamespace", relation.schema().oid()).set("relowner", catalog.owner(relation).oid())
+                    .set("relam", method)
                     .set("relfilenode", method == 0 ? 0 : relation.oid()).set("reltuples", -1)
                     .set("relhasindex", catalog.relations().hasIndex(relation))
                     .set("relpersistence", relation.schema() == Schema.PG_TEMP ? "t" : "p")
                     .set("relkind", relation.kind().code()).set("relnatts", relation.columns().size())
                     .set("relispopulated", true).set("relreplident", relation.kind() == Kind.TABLE ? "d" : "n")
-                    .set("relacl", acl(catalog, relation));
+                    .set("relchecks", table == null ? 0 : table.checks().size()).set("relacl", acl(catalog, relation));
         }
     }
 
-    /** Returns the effective privileges of the visible roles, or null for a relation that has no grants. */
+    /** Returns the privileges of the visible roles, or null for a relation that has no grants. */
     private static @Nullable List<String> acl(CatalogSnapshot catalog, Relation relation) {
         if (relation.schema().isSystem() || relation.schema() == Schema.PG_TEMP || relation.kind() == Kind.INDEX
                 || catalog.definition(relation) != null) {
             return null;
         }
-        return catalog.roles().values().stream().filter(role -> !catalog.privileges(role.user(), relation).isEmpty())
-                .map(role -> (role.name().matches("\\w+") ? role.name() : "\"" + role.name() + "\"") + "="
-                        + catalog.privileges(role.user(), relation) + "/" + CatalogSnapshot.OWNER)
-                .toList();
+        List<TableGrant> grants = catalog.grants(relation);
+        return relation.stored() != null && grants.size() == 1
+                ? null
+                : grants.stream().map(grant -> (grant.grantee() == null ? "" : aclName(grant.grantee())) + "="
+                        + grant.letters() + "/" + aclName(catalog.owner(relation))).toList();
+    }
+
+    private static String aclName(Role role) {
+        return role.name().matches("\\w+") ? role.name() : "\"" + role.name().replace("\"", "\"\"") + "\"";
     }
 
     private static void attributes(CatalogSnapshot catalog, SystemRows rows) {
@@ -77,7 +89,11 @@ final class RelationRows {
                         .set("atttypmod", column.modifier()).set("attbyval", type.isByValue())
                         .set("attalign", type.alignment()).set("attstorage", type.storage())
                         .set("attnotnull", !column.nullable()).set("atthasdef", column.initial() != null)
-                        .set("attislocal", true)
+                        .set("attislocal", true).set("attidentity", switch (column.identity()) {
+                            case NONE -> "";
+                            case BY_DEFAULT -> "d";
+                            case ALWAYS -> "a";
+                        })
                         .set("attcollation", type.collation());
             }
         }
@@ -114,15 +130,28 @@ final class RelationRows {
     }
 
     private static void constraints(CatalogSnapshot catalog, SystemRows rows) {
-        catalog.relations().forEachIndex((relation, index) -> {
-            if (index.primary()) {
-                rows.add().set("oid", relation.constraintOid()).set("conname", relation.name())
-                        .set("connamespace", relation.schema().oid()).set("contype", "p").set("convalidated", true)
-                        .set("conrelid", index.table().oid()).set("conindid", relation.oid()).set("confupdtype", " ")
-                        .set("confdeltype", " ").set("confmatchtype", " ").set("conislocal", true)
-                        .set("connoinherit", true).set("conkey", index.keys());
+        for (Constraint constraint : catalog.relations().constraints()) {
+            rows.add().set("oid", constraint.oid()).set("conname", constraint.name())
+                    .set("connamespace", constraint.table().schema().oid()).set("contype", constraint.type().code())
+                    .set("convalidated", true).set("conrelid", constraint.table().oid())
+                    .set("conindid", constraint.indexOid()).set("confupdtype", " ").set("confdeltype", " ")
+                    .set("confmatchtype", " ").set("conislocal", true).set("connoinherit", constraint.condition() == null)
+                    .set("conkey", constraint.keys()).set("conbin", constraint.condition());
+        }
+    }
+
+    private static void sequences(CatalogSnapshot catalog, SystemRows rows) {
+        for (Relation table : catalog.relations().ofKind(Kind.TABLE)) {
+            for (Attribute column : table.columns()) {
+                SequenceDefinition sequence = column.sequence();
+                if (sequence != null) {
+                    rows.add().set("seqrelid", catalog.relations().sequenceOf(table, column).orElseThrow().oid())
+                            .set("seqtypid", column.type().oid()).set("seqstart", sequence.start())
+                            .set("seqincrement", sequence.increment()).set("seqmax", sequence.max())
+                            .set("seqmin", sequence.min()).set("seqcache", 1).set("seqcycle", sequence.cycles());
+                }
             }
-        });
+        }
     }
 
     private static void descriptions(CatalogSnapshot catalog, SystemRows rows) {
@@ -148,7 +177,7 @@ final class RelationRows {
     private static void tables(CatalogSnapshot catalog, SystemRows rows) {
         for (Relation table : catalog.relations().ofKind(Kind.TABLE)) {
             rows.add().set("schemaname", table.schema().label()).set("tablename", table.name())
-                    .set("tableowner", CatalogSnapshot.OWNER).set("hasindexes", catalog.relations().hasIndex(table))
+                    .set("tableowner", catalog.owner(table).name()).set("hasindexes", catalog.relations().hasIndex(table))
                     .set("hasrules", false).set("hastriggers", false).set("rowsecurity", false);
         }
     }

@@ -15,41 +15,56 @@ import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Index;
 import io.nokv.sql.pgcatalog.Relation.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
 
-/** The tables, views and indexes of one mount. Immutable. */
+/** The tables, views, indexes and constraints of one mount. Immutable. */
 final class Relations {
     private static final long FIRST_OID = 16_400;
+    /** The statements that a user's table supports. Its grants decide who may run them. */
+    private static final Access OF_USERS_TABLE = new Access("arwdD", "arwdD", "arwdD");
     /** The relations that every mount has. */
-    private static final Relations BUILT_IN = new Relations(builtIn());
+    private static final Relations BUILT_IN = builtIn();
 
     private final List<Relation> all;
     private final Map<Long, Relation> byOid = new HashMap<>();
     private final Map<String, Relation> byName = new HashMap<>();
+    private final Map<Long, Constraint> constraints = new LinkedHashMap<>();
+    private final Set<Long> indexed = new HashSet<>();
 
-    private Relations(List<Relation> all) {
-        this.all = List.copyOf(all);
-        for (Relation relation : all) {
+    private Relations(List<Relation> relations, List<Constraint> constraints) {
+        // pg_dump would query each listed sequence as a table, which NoKV does not support.
+        all = relations.stream().filter(relation -> relation.kind() != Kind.SEQUENCE).toList();
+        for (Relation relation : relations) {
             byOid.put(relation.oid(), relation);
             byName.putIfAbsent(key(relation.schema(), relation.name()), relation);
+            if (relation.index() != null) {
+                indexed.add(relation.index().table().oid());
+            }
         }
+        constraints.forEach(constraint -> this.constraints.put(constraint.oid(), constraint));
     }
 
     /** Returns the built-in relations and those that users have defined. */
-    static Relations with(List<IndexDefinition> indexes, List<ViewDefinition> views, TempDefinitions temporary) {
-        if (indexes.isEmpty() && views.isEmpty() && temporary.equals(TempDefinitions.NONE)) {
+    static Relations with(List<IndexDefinition> indexes, List<ViewDefinition> views, List<TableDefinition> tables,
+            TempDefinitions temporary) {
+        if (indexes.isEmpty() && views.isEmpty() && tables.isEmpty() && temporary.equals(TempDefinitions.NONE)) {
             return BUILT_IN;
         }
         List<Relation> all = new ArrayList<>(BUILT_IN.all);
+        List<Constraint> constraints = new ArrayList<>(BUILT_IN.constraints());
         Oids oids = new Oids();
         for (IndexDefinition index : indexes) {
             Relation table = BUILT_IN.find(Schema.NOKV, index.table()).orElseThrow();
@@ -62,19 +77,46 @@ final class Relations {
         }
         views.forEach(view -> all.add(view(Schema.NOKV, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
-        for (TableDefinition table : temporary.tables().values()) {
-            Relation relation = new Relation(oids.next(key(Schema.PG_TEMP, table.name())), Schema.PG_TEMP, table.name(),
-                    Kind.TABLE, null,
-                    attributes(table.columns(), column -> table.defaults().get(column.name())),
-                    new Access("arwd", "arwd", "arwd"), null);
-            all.add(relation);
-            table.indexes().forEach(
-                    index -> all.add(Relation.ofIndex(oids.next(key(Schema.PG_TEMP, index.name())), index.name(),
-                            new Index(relation, index.columns().stream().map(column -> column + 1).toList(),
-                                    index.primary(),
-                                    index.unique(), true, null))));
+        tables.forEach(table -> addTable(Schema.NOKV, table, oids, all, constraints));
+        temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, oids, all, constraints));
+        return new Relations(all, constraints);
+    }
+
+    /** Adds a user's table with its indexes, sequences and constraints. */
+    private static void addTable(Schema schema, TableDefinition table, Oids oids, List<Relation> all,
+            List<Constraint> constraints) {
+        List<Attribute> columns = IntStream.range(0, table.columns().size())
+                .mapToObj(i -> attribute(table.columns().get(i), table.fields().get(i))).toList();
+        Relation relation = new Relation(oids.next(key(schema, table.name())), schema, table.label(), Kind.TABLE,
+                table.comment().isEmpty() ? null : table.comment(), columns, OF_USERS_TABLE, null, table);
+        all.add(relation);
+        for (TableDefinition.Index each : table.indexes()) {
+            Index index = new Index(relation, each.columns().stream().map(column -> column + 1).toList(),
+                    each.primary(), each.unique(), true, null,
+                    each.columns().stream().map(each.descending()::contains).toList());
+            long oid = oids.next(key(schema, each.name()));
+            all.add(Relation.ofIndex(oid, each.name(), index));
+            if (each.constraint()) {
+                constraints.add(Constraint.ofKey(oid, each.name(), index));
+            }
         }
-        return new Relations(all);
+        for (TableDefinition.Check check : table.checks()) {
+            constraints.add(Constraint.ofCheck(oids.next(key(schema, table.name()) + " " + check.name()), relation, check));
+        }
+        for (Attribute column : columns) {
+            if (column.sequence() != null) {
+                all.add(new Relation(oids.next(key(schema, column.sequence().name())), schema, column.sequence().name(),
+                        Kind.SEQUENCE, null, List.of(), Access.NONE, null, table));
+            }
+        }
+    }
+
+    private static Attribute attribute(TableColumn column, TableDefinition.Field field) {
+        return new Attribute(field.label(), CatalogType.of(column.id()),
+                PostgresType.modifier(column.id(), column.precision(), column.scale()), column.nullable(),
+                column.remarks().isEmpty() ? null : column.remarks(),
+                field.identity() == TableDefinition.Identity.NONE ? field.initial() : null, field.identity(),
+                field.sequence());
     }
 
     private static Relation view(Schema schema, ViewDefinition view, Oids oids) {
@@ -83,7 +125,7 @@ final class Relations {
                         .map(column -> new Attribute(column.label(), CatalogType.of(column.type()), -1, true, null,
                                 null))
                         .toList(),
-                Access.READ_ONLY, null);
+                Access.READ_ONLY);
     }
 
     /** Returns the OID of a table of pg_catalog. */
@@ -91,6 +133,7 @@ final class Relations {
         return BUILT_IN.find(Schema.PG_CATALOG, table).orElseThrow().oid();
     }
 
+    /** Returns all relations except the sequences. */
     List<Relation> all() {
         return all;
     }
@@ -119,40 +162,55 @@ final class Relations {
         }
     }
 
-    /** Returns the indexes of the primary keys. */
-    List<Relation> primaryKeys() {
-        return all.stream().filter(relation -> relation.index() != null && relation.index().primary()).toList();
+    Collection<Constraint> constraints() {
+        return constraints.values();
+    }
+
+    Optional<Constraint> constraint(long oid) {
+        return Optional.ofNullable(constraints.get(oid));
+    }
+
+    /** Returns the sequence of a serial or identity column. */
+    Optional<Relation> sequenceOf(Relation table, Attribute column) {
+        return Optional.ofNullable(column.sequence()).flatMap(sequence -> find(table.schema(), sequence.name()));
     }
 
     boolean hasIndex(Relation table) {
-        return all.stream().anyMatch(each -> each.index() != null && each.index().table().oid() == table.oid());
+        return indexed.contains(table.oid());
+    }
+
+    /** Returns whether the relation's unqualified name means it. A temporary table hides other relations of its name. */
+    boolean isVisible(Relation relation) {
+        return relation.schema().isInSearchPath()
+                && find(null, relation.name()).orElseThrow().schema() == relation.schema();
     }
 
     private static String key(Schema schema, String name) {
         return schema.label() + "." + name.toLowerCase(Locale.ROOT);
     }
 
-    private static List<Relation> builtIn() {
+    private static Relations builtIn() {
         List<Relation> all = new ArrayList<>();
+        List<Constraint> constraints = new ArrayList<>();
         List<Schema> schemas = List.of(Schema.NOKV, Schema.ALL_MOUNTS);
         long oid = FIRST_OID;
         for (NamespaceTable table : NamespaceTable.values()) {
             for (Schema schema : schemas) {
                 Relation relation = new Relation(oid, schema, table.tableName(), Kind.TABLE, table.remarks(),
                         attributes(TableColumn.ordinary(table.columns()), column -> initial(table, schema, column)),
-                        access(table, schema),
-                        null);
-                Relation key = Relation.ofIndex(oid + 1, table.tableName() + "_pk", new Index(relation,
-                        IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true, true, true, null));
+                        access(table, schema));
+                Index key = new Index(relation, IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true, true,
+                        true, null);
                 all.add(relation);
-                all.add(key);
-                oid = key.constraintOid() + 1;
+                all.add(Relation.ofIndex(oid + 1, table.tableName() + "_pk", key));
+                constraints.add(Constraint.ofKey(oid + 1, table.tableName() + "_pk", key));
+                oid = constraints.getLast().oid() + 1;
             }
         }
         for (TableFunction view : TableFunction.views()) {
             for (Schema schema : schemas) {
                 all.add(new Relation(oid++, schema, view.name().toLowerCase(Locale.ROOT), Kind.VIEW, view.remarks(),
-                        attributes(view.columns(), _ -> null), new Access("", "", "r"), null));
+                        attributes(view.columns(), _ -> null), new Access("", "", "r")));
             }
         }
         for (SystemTable table : SystemTable.all()) {
@@ -161,9 +219,9 @@ final class Relations {
                             .map(column -> new Attribute(column.name(), CatalogType.of(column.type()), -1, true, null,
                                     null))
                             .toList(),
-                    Access.READ_ONLY, null));
+                    Access.READ_ONLY));
         }
-        return all;
+        return new Relations(all, constraints);
     }
 
     private static List<Attribute> attributes(List<TableColumn> columns,

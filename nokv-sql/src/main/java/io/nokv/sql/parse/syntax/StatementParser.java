@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlWith;
@@ -191,11 +192,16 @@ public final class StatementParser {
         }
         List<String> names = in.tableName().names;
         String schema = names.size() == 1 ? Catalog.SCHEMA : names.getFirst();
-        if (names.size() > 2 || !Catalog.has(schema, names.getLast())) {
-            throw SqlState.UNDEFINED_TABLE.failure("relation \"" + names.getLast() + "\" does not exist");
+        String columns = "SELECT column_name, data_type, character_maximum_length, is_nullable"
+                + " FROM information_schema.columns";
+        if (names.size() <= 2 && Catalog.isReserved(schema, names.getLast())) {
+            return parse(columns + " WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
+                    + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT) + "' ORDER BY ordinal_position");
         }
-        return parse("SELECT column_name, data_type, character_maximum_length, is_nullable"
-                + " FROM information_schema.columns WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
-                + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT) + "' ORDER BY ordinal_position");
+        // The cast resolves the name when the statement runs, and fails with 42P01.
+        String name = names.stream().map(part -> '"' + part.replace("\"", "\"\"") + '"').collect(Collectors.joining("."));
+        return parse(columns + " JOIN pg_catalog.pg_namespace n ON nspname = lower(table_schema)"
+                + " JOIN pg_catalog.pg_class c ON relnamespace = n.oid AND relname = table_name WHERE c.oid = '"
+                + name.replace("'", "''") + "'::regclass ORDER BY ordinal_position");
     }
 }

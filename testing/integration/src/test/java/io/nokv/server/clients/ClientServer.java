@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The server that the client tests share. The user ada may change the mount default, and bob may read it. The directory /data has the files a, b
+ * The server that the client tests share. The user ada may change the mount default and create tables in it, and bob may read it. The directory /data has the files a, b
  * and c, and /out is empty before each test.
  */
 final class ClientServer implements BeforeEachCallback {
@@ -45,6 +45,7 @@ final class ClientServer implements BeforeEachCallback {
             }
             try (Connection root = connect("root")) {
                 execute(root, "CREATE USER ada PASSWORD 'secret'", "GRANT ALL ON MOUNT \"default\" TO ada",
+                        "GRANT CREATE ON MOUNT \"default\" TO ada",
                         "CREATE USER bob PASSWORD 'secret'", "GRANT SELECT ON MOUNT \"default\" TO bob",
                         "INSERT INTO mounts (mount) VALUES ('other')",
                         "CREATE INDEX by_label ON xattrs (value) WHERE name = 'user.label'", """

@@ -103,7 +103,7 @@ final class FollowGuideTest {
     }
 
     /** Returns the rows of the last statement. */
-    private static String sql(String script, Statement statement) throws SQLException {
+    static String sql(String script, Statement statement) throws SQLException {
         for (String each : script.strip().split(";\n", -1)) {
             statement.execute(each);
         }

@@ -24,6 +24,11 @@ def dump():
     lines = pg_dump("-t", "files").splitlines()
     assert any(line.startswith("COPY nokv.files (mount, path, ") for line in lines), lines
     equal(["/data/a", "/data/b", "/data/c"], [line.split("\t")[1] for line in lines if line.startswith("default\t/data/")])
+    psql("CREATE TABLE dumped (id serial PRIMARY KEY, label text CHECK (label <> '')); INSERT INTO dumped (label) VALUES ('cat'), (NULL)")
+    try:
+        equal("1|cat\n2|\n", psql("TRUNCATE dumped;\n" + pg_dump("-t", "dumped") + "SELECT * FROM nokv.dumped ORDER BY id").lstrip())
+    finally:
+        psql("DROP TABLE dumped")
 
 
 def restore():
