@@ -8,12 +8,15 @@ import java.util.stream.Stream;
 
 /** The tables of pg_catalog that describe types, functions, collations and access methods. */
 final class TypeRows {
-    /** The B-tree operator classes of the types that occur in keys. */
+    /** A B-tree operator class. */
     private record OperatorClass(long oid, long family, String type) {}
 
-    private static final List<OperatorClass> OPERATOR_CLASSES = List.of(new OperatorClass(1_978, 1_976, "int4"),
+    /** The operator classes that have PostgreSQL's OIDs. */
+    private static final List<OperatorClass> FIXED_CLASSES = List.of(new OperatorClass(1_978, 1_976, "int4"),
             new OperatorClass(3_124, 1_976, "int8"), new OperatorClass(3_126, 1_994, "text"),
             new OperatorClass(10_006, 428, "bytea"));
+    /** Any other type's operator class has the type's OID plus this number. */
+    private static final long FIRST_OTHER_CLASS = 20_000;
 
     private TypeRows() {}
 
@@ -72,12 +75,19 @@ final class TypeRows {
 
     /** Returns the OID of the operator class that orders a key column. */
     static long operatorClass(CatalogType type) {
+        return classOf(type).oid;
+    }
+
+    private static OperatorClass classOf(CatalogType type) {
         String name = type.category() == 'S' ? "text" : type.name();
-        return OPERATOR_CLASSES.stream().filter(each -> each.type.equals(name)).findFirst().orElseThrow().oid;
+        long other = FIRST_OTHER_CLASS + type.oid();
+        return FIXED_CLASSES.stream().filter(each -> each.type.equals(name)).findFirst()
+                .orElseGet(() -> new OperatorClass(other, other, name));
     }
 
     private static void operatorClasses(SystemRows rows) {
-        for (OperatorClass each : OPERATOR_CLASSES) {
+        for (OperatorClass each : CatalogType.all().stream().filter(type -> type.category() != 'P' && type.category() != 'X')
+                .map(TypeRows::classOf).distinct().toList()) {
             rows.add().set("oid", each.oid).set("opcmethod", Oids.BTREE).set("opcname", each.type + "_ops")
                     .set("opcnamespace", Schema.PG_CATALOG.oid()).set("opcowner", Oids.OWNER)
                     .set("opcfamily", each.family).set("opcintype", CatalogType.get(each.type).oid())
