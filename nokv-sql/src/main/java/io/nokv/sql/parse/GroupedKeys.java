@@ -99,7 +99,8 @@ final class GroupedKeys {
     private static List<String> primaryKey(@Nullable SqlValidatorTable table) {
         TableDefinition.Relation temporary = table == null ? null : table.unwrap(TableDefinition.Relation.class);
         if (temporary != null) {
-            return temporary.table().shown().primaryKey();
+            TableDefinition.Index key = temporary.table().primaryKey();
+            return key == null ? List.of() : key.columns().stream().map(temporary.table().columnNames()::get).toList();
         }
         Catalog.CatalogTable builtIn = table == null ? null : table.unwrap(Catalog.CatalogTable.class);
         return builtIn == null

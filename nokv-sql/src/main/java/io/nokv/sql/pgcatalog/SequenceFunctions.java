@@ -4,12 +4,9 @@ import static io.nokv.sql.api.Column.Type.BIGINT;
 import static io.nokv.sql.api.Column.Type.BOOLEAN;
 import static io.nokv.sql.api.Column.Type.TEXT;
 
-import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.Sequence;
-import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -50,25 +47,6 @@ public final class SequenceFunctions {
                 return a.number(1);
             });
         }
-    }
-
-    /** Returns the name of the sequence that fills a column, or null. */
-    static @Nullable String ofColumn(CatalogSnapshot catalog, String table, String column) {
-        Execution execution = catalog.execution();
-        Name name = name(table);
-        TableDefinition found = name.mayBeTemporary()
-                ? execution.terms().workspace().temporary().definitions().tables().get(name.name())
-                : null;
-        if (found == null && name.mayBeStored()) {
-            StoredTable stored = StoredTables.find(execution.views().current(), execution.mount(), name.name());
-            found = stored == null ? null : DefinitionCodec.decode(execution.mount(), stored);
-        }
-        int position = found == null ? -1 : found.columnNames().indexOf(column.toLowerCase(Locale.ROOT));
-        SequenceDefinition sequence = found == null || position < 0 ? null : found.fields().get(position).sequence();
-        return found == null || sequence == null
-                ? null
-                : (found.isTemporary() ? TableDefinition.TEMP_SCHEMA : "nokv") + "."
-                        + Identifiers.quote(sequence.name());
     }
 
     private static Sequence sequence(CatalogSnapshot catalog, String written) {

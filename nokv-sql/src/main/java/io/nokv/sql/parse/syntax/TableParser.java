@@ -10,6 +10,7 @@ import io.nokv.sql.parse.RelationStatement.Constraint;
 import io.nokv.sql.parse.TypeName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The parser for the columns and constraints of CREATE TABLE, and for the actions of ALTER TABLE. */
 final class TableParser {
+    /** The types that Spark writes for a database that it has no dialect for. */
+    private static final Map<String, String> COLUMN_TYPES = Map.of("BIT(1)", "boolean", "BYTE", "smallint", "BLOB", "bytea");
     private static final Map<String, String> SERIALS = Map.of("SMALLSERIAL", "smallint", "SERIAL2", "smallint",
             "SERIAL", "integer", "SERIAL4", "integer", "BIGSERIAL", "bigint", "SERIAL8", "bigint");
     private static final Set<String> OTHER_CLAUSES = Keywords.words("COLLATE DEFERRABLE INITIALLY INCLUDE");
@@ -212,6 +215,10 @@ final class TableParser {
     private String type(String name) {
         Token first = in.peek();
         TypeName type = new TypeParser(in).type();
+        String synonym = COLUMN_TYPES.get(in.textFrom(first).toUpperCase(Locale.ROOT));
+        if (synonym != null) {
+            return synonym;
+        }
         // Only a cast accepts these types.
         if (type.name().equals("any")) {
             throw in.unsupported("a column of type ANY", type.position());
