@@ -84,7 +84,7 @@ def describe_tables():
             COMMENT ON COLUMN boxes.path IS 'The image';
             GRANT SELECT, INSERT ON boxes TO PUBLIC""")
     try:
-        shows("\\d boxes", "id|bigint||not null|generated always as identity\n", "n|integer||not null|nextval('boxes_n_seq'",
+        shows("\\d boxes", "id|bigint||not null|generated always as identity\n", "n|integer||not null|nextval('nokv.boxes_n_seq')",
               "label|character varying(20)|||'none'", "width|numeric(6,2)|||\n")
         shows("\\a\n\\d boxes", '"boxes_pkey" PRIMARY KEY, btree (id)', '"boxes_path_label_key" UNIQUE CONSTRAINT, btree (path, label)',
               '"by_n" UNIQUE, btree (n)', '"by_width" btree (width, n)', '"wide" CHECK (width > 0)')
