@@ -208,6 +208,12 @@ final class InsertRewriter {
         List<String> key = List.of();
         if (clause.constraint() != null) {
             key = keys.get(clause.constraint());
+            TableDefinition table = target.definition();
+            if (key == null && table != null
+                    && table.checks().stream().anyMatch(check -> check.name().equalsIgnoreCase(clause.constraint()))) {
+                throw SqlState.WRONG_OBJECT_TYPE.failure("constraint \"" + clause.constraint()
+                        + "\" is a check; ON CONFLICT needs a primary or unique key", clause.position());
+            }
             if (key == null) {
                 throw SqlState.UNDEFINED_OBJECT.failure("constraint \"" + clause.constraint() + "\" for table \""
                         + target.tableName() + "\" does not exist", clause.position());

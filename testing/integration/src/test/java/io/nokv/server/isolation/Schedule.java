@@ -7,9 +7,11 @@ import io.nokv.server.isolation.Transaction.Mode;
 import io.nokv.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * One random interleaving of two or three sessions. The model predicts the result of every step, including whether a statement waits.
@@ -34,6 +36,8 @@ final class Schedule implements Schedules.Interleaving {
         /** Null until the first statement of the transaction. */
         Transaction txn;
         Transaction atSavepoint;
+        /** The unique keys that the transaction, or its waiting statement, may have locked. */
+        final Set<Object> keys = new HashSet<>();
 
         Session(String name, Client client) {
             this.name = name;
@@ -102,6 +106,7 @@ final class Schedule implements Schedules.Interleaving {
         int choice = random.nextInt(20);
         if (!session.inBlock && choice < 12) {
             session.inBlock = true;
+            session.keys.clear();
             session.keepsSnapshot = choice < 2;
             session.readCommitted = choice >= 8;
             control(session, session.keepsSnapshot
@@ -180,6 +185,7 @@ final class Schedule implements Schedules.Interleaving {
         session.hadLockingClause = false;
         session.txn = null;
         session.atSavepoint = null;
+        session.keys.clear();
         if (waiter != null && waiter.holder.equals(session)) {
             Waiter released = waiter;
             waiter = null;
@@ -209,6 +215,9 @@ final class Schedule implements Schedules.Interleaving {
                 ? candidates.stream().filter(row -> holders(session, List.of(row), statement.mode()).isEmpty()).limit(1)
                         .toList()
                 : candidates;
+        if (!keyHolders(session, statement, rows).isEmpty()) {
+            return;
+        }
         List<Session> holders = holders(session, rows, statement.mode());
         if (holders.isEmpty()) {
             session.hadLockingClause |= locks && session.inBlock;
@@ -235,6 +244,18 @@ final class Schedule implements Schedules.Interleaving {
                 && other.txn.locks.stream().anyMatch(lock -> lock.mode().conflictsWith(mode)
                         && rows.stream().anyMatch(row -> row.id() == lock.node())))
                 .toList();
+    }
+
+    /**
+     * Records the unique keys that a statement may lock, and returns the sessions that it could wait for. {@link DefinitionSchedule} covers such waits,
+     * which occur only at READ COMMITTED.
+     */
+    private List<Session> keyHolders(Session requester, Statement statement, List<Node> rows) {
+        List<Object> keys = workload.lockedKeys(statement, rows);
+        requester.keys.addAll(keys);
+        return sessions.stream().filter(other -> !other.equals(requester) && (other.readCommitted || requester.readCommitted)
+                && (other.inBlock || (waiter != null && waiter.session.equals(other)))
+                && keys.stream().anyMatch(other.keys::contains)).toList();
     }
 
     /** Returns whether a request could meet a lock that a waiting or restarted statement may have taken. */
@@ -393,6 +414,7 @@ final class Schedule implements Schedules.Interleaving {
         count("restarts");
         List<Node> rows = statement.rows(txn);
         holders(session, rows, statement.mode()).forEach(this::rollback);
+        keyHolders(session, statement, rows).forEach(this::rollback);
         complete(session, txn, statement, rows, session.inBlock);
     }
 

@@ -14,6 +14,8 @@ import java.util.function.UnaryOperator;
  */
 final class TableWorkload implements Workload {
     private static final String ORDER = " ORDER BY tag";
+    private static final String RENAME = "UPDATE items SET name = ?";
+    private static final String DELETE = "DELETE FROM items";
     private static final int MODE = 420;
     private static final int NAMES = 12;
 
@@ -56,7 +58,7 @@ final class TableWorkload implements Workload {
             case 5, 6 -> update(where, "state = ?", List.of(state), node -> node.with(node.size(), MODE, state));
             case 7 -> update(where, List.of("name = name", "size = size", "tag = tag").get(random.nextInt(3)),
                     List.of(), node -> node);
-            case 8, 9 -> write("DELETE FROM items", List.of(), where, (txn, rows) -> rows.forEach(txn::delete));
+            case 8, 9 -> write(DELETE, List.of(), where, (txn, rows) -> rows.forEach(txn::delete));
             case 10, 11, 12 -> rename(selector(random, tree, random.nextInt(4)), name(random));
             case 13, 14 -> new Statement(
                     "UPDATE items SET size = size + 1 WHERE tag IN (SELECT tag FROM items WHERE " + where.sql() + ORDER
@@ -70,6 +72,19 @@ final class TableWorkload implements Workload {
             case 17 -> lock(where, Mode.EXCLUSIVE, Policy.NOWAIT);
             default -> lock(where, Mode.EXCLUSIVE, Policy.WAIT);
         };
+    }
+
+    @Override
+    public List<Object> lockedKeys(Statement statement, List<Node> rows) {
+        List<Object> keys = new ArrayList<>();
+        boolean renames = statement.sql().startsWith(RENAME);
+        if (renames || statement.sql().startsWith(DELETE)) {
+            rows.forEach(row -> keys.add(row.name()));
+        }
+        if (renames || statement.selector() == null) {
+            keys.add(statement.parameters().get(renames ? 0 : 1));
+        }
+        return keys;
     }
 
     private static String name(Random random) {
@@ -106,7 +121,7 @@ final class TableWorkload implements Workload {
 
     private static Statement rename(Selector where, String name) {
         Node.Place place = new Node.Place(Node.ROOT, name);
-        return write("UPDATE items SET name = ?", List.of(name), where, (txn, rows) -> rows.forEach(node -> {
+        return write(RENAME, List.of(name), where, (txn, rows) -> rows.forEach(node -> {
             if (place.equals(node.place())) {
                 txn.write(node);
             } else {

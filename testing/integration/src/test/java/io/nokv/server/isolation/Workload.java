@@ -39,4 +39,9 @@ interface Workload {
 
     /** Returns a statement that is likely to find rows in {@code tree}. An inserted row gets {@code tag}. */
     Statement statement(Random random, Tree tree, int tag);
+
+    /** Returns the unique keys that a statement locks, because it adds or removes them. */
+    default List<Object> lockedKeys(Statement statement, List<Node> rows) {
+        return List.of();
+    }
 }
