@@ -64,7 +64,8 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
         PreparedStatement query = connection.prepareStatement("SELECT CAST(NULL AS VARCHAR) AS \"TABLE_CAT\","
                 + " table_schema AS \"TABLE_SCHEM\", table_name AS \"TABLE_NAME\", " + column
                 + "grantor AS \"GRANTOR\", grantee AS \"GRANTEE\", privilege_type AS \"PRIVILEGE\","
-                + " is_grantable AS \"IS_GRANTABLE\" FROM information_schema." + view + " WHERE table_schema ILIKE ? AND "
+                + " is_grantable AS \"IS_GRANTABLE\" FROM information_schema." + view
+                + " WHERE table_schema ILIKE ? AND "
                 + condition + " ORDER BY 2, 3, " + (column.isEmpty() ? "6, 5" : "4, 7, 6"));
         try {
             // As in getTables, no schema means the default one.

@@ -125,44 +125,47 @@ class SparkJobsTest {
                 ? "jdbc:postgresql://" + server.postgresAddress()
                 : "jdbc:nokv://" + server.jdbcAddress();
         // Spark truncates only with a driver that it has a dialect for. Otherwise it drops the table, and the index with it.
-        assertEquals("True rejected 60 10 " + (isPostgres ? 1 : 0) + " ['other'] 0", spark.run("""
-                options = {"url": "%s/default", "driver": "%s", "user": "spark"}
-                rows = spark.range(0, 30, 1, 3).selectExpr(
-                    "id", "CAST(id AS INT) AS number", "CAST(id AS SHORT) AS small", "CAST(id AS BYTE) AS tiny", "id > 5 AS checked",
-                    "id / 4 AS score", "CAST(id / 4 AS FLOAT) AS weight", "CAST(id / 4 AS DECIMAL(5, 2)) AS price",
-                    "nullif('é' || id, 'é7') AS `Image Path`", "CAST('x' || id AS BINARY) AS bytes",
-                    "date_add(DATE '2026-02-02', CAST(id AS INT)) AS day", "timestamp_millis(id * 1000001) AS seen")
+        assertEquals("True rejected 60 10 " + (isPostgres ? 1 : 0) + " ['other'] 0",
+                spark.run(
+                        """
+                                options = {"url": "%s/default", "driver": "%s", "user": "spark"}
+                                rows = spark.range(0, 30, 1, 3).selectExpr(
+                                    "id", "CAST(id AS INT) AS number", "CAST(id AS SHORT) AS small", "CAST(id AS BYTE) AS tiny", "id > 5 AS checked",
+                                    "id / 4 AS score", "CAST(id / 4 AS FLOAT) AS weight", "CAST(id / 4 AS DECIMAL(5, 2)) AS price",
+                                    "nullif('é' || id, 'é7') AS `Image Path`", "CAST('x' || id AS BINARY) AS bytes",
+                                    "date_add(DATE '2026-02-02', CAST(id AS INT)) AS day", "timestamp_millis(id * 1000001) AS seen")
 
-                def write(frame, mode, **more):
-                    frame.write.format("jdbc").options(dbtable="written", **options, **more).mode(mode).save()
+                                def write(frame, mode, **more):
+                                    frame.write.format("jdbc").options(dbtable="written", **options, **more).mode(mode).save()
 
-                def read(table):
-                    return spark.read.format("jdbc").options(dbtable=table, **options).load()
+                                def read(table):
+                                    return spark.read.format("jdbc").options(dbtable=table, **options).load()
 
-                def indexes():
-                    return read("(SELECT 1 AS one FROM pg_indexes WHERE tablename = 'written') AS i").count()
+                                def indexes():
+                                    return read("(SELECT 1 AS one FROM pg_indexes WHERE tablename = 'written') AS i").count()
 
-                def execute(sql):
-                    connection = spark._jvm.org.apache.spark.sql.execution.datasources.jdbc.DriverRegistry.get(options["driver"]).connect(
-                        options["url"] + "?user=spark", spark._jvm.java.util.Properties())
-                    connection.createStatement().execute(sql)
-                    connection.close()
+                                def execute(sql):
+                                    connection = spark._jvm.org.apache.spark.sql.execution.datasources.jdbc.DriverRegistry.get(options["driver"]).connect(
+                                        options["url"] + "?user=spark", spark._jvm.java.util.Properties())
+                                    connection.createStatement().execute(sql)
+                                    connection.close()
 
-                write(rows, "error")
-                print(read("written").columns == rows.columns and read("written").orderBy("id").collect() == rows.collect(), end=" ")
-                try:
-                    write(rows, "error")
-                except Exception as error:
-                    print("rejected" if "already exists" in str(error) else error, end=" ")
-                write(rows, "append", batchsize="4")
-                print(read("written").count(), end=" ")
-                execute("CREATE INDEX ON written (id)")
-                write(rows.where("id < 10"), "overwrite", truncate="true")
-                print(read("written").count(), indexes(), end=" ")
-                write(rows.selectExpr("id AS other"), "overwrite")
-                print(read("written").columns, indexes())
-                execute("DROP TABLE written")
-                """.formatted(url, driver)));
+                                write(rows, "error")
+                                print(read("written").columns == rows.columns and read("written").orderBy("id").collect() == rows.collect(), end=" ")
+                                try:
+                                    write(rows, "error")
+                                except Exception as error:
+                                    print("rejected" if "already exists" in str(error) else error, end=" ")
+                                write(rows, "append", batchsize="4")
+                                print(read("written").count(), end=" ")
+                                execute("CREATE INDEX ON written (id)")
+                                write(rows.where("id < 10"), "overwrite", truncate="true")
+                                print(read("written").count(), indexes(), end=" ")
+                                write(rows.selectExpr("id AS other"), "overwrite")
+                                print(read("written").columns, indexes())
+                                execute("DROP TABLE written")
+                                """
+                                .formatted(url, driver)));
     }
 
     @Test

@@ -29,7 +29,8 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
         try {
             Stream.concat(builtIn.tables().stream(), views.all().stream().map(ViewDefinition::shown))
                     .filter(table -> !own.has(table.name())).forEach(tables::add);
-            permanent.get().stream().filter(table -> !own.has(table.name())).map(SessionCatalog::shown).forEach(tables::add);
+            permanent.get().stream().filter(table -> !own.has(table.name())).map(SessionCatalog::shown)
+                    .forEach(tables::add);
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
@@ -53,8 +54,9 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
         for (TableDefinition.Index index : table.secondaryIndexes()) {
             int position = 0;
             for (int column : index.columns()) {
-                indexes.add(new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(), null, ++position,
-                        index.descending().contains(column), index.unique()));
+                indexes.add(
+                        new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(), null, ++position,
+                                index.descending().contains(column), index.unique()));
             }
         }
         TableDefinition.Index key = table.primaryKey();

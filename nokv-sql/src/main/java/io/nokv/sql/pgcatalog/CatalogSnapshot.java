@@ -201,7 +201,8 @@ final class CatalogSnapshot {
             return roles().values().stream().map(role -> new TableGrant(role, privileges(role.user, relation)))
                     .filter(grant -> !grant.letters.isEmpty()).toList();
         }
-        List<TableGrant> grants = new ArrayList<>(List.of(new TableGrant(owner(relation), relation.access().superuser())));
+        List<TableGrant> grants = new ArrayList<>(
+                List.of(new TableGrant(owner(relation), relation.access().superuser())));
         for (StoredTable.Access access : table.grants()) {
             Role grantee = roleWithId(access.grantee());
             if (access.grantee() == StoredTable.PUBLIC || (grantee != null && access.grantee() != table.owner())) {

@@ -127,7 +127,8 @@ final class InformationSchemaRows {
 
     private static void identity(Row row, Attribute column) {
         SequenceDefinition sequence = column.identity() == Identity.NONE ? null : column.sequence();
-        row.set("is_identity", yesOrNo(sequence != null)).set("identity_cycle", yesOrNo(sequence != null && sequence.cycles()));
+        row.set("is_identity", yesOrNo(sequence != null)).set("identity_cycle",
+                yesOrNo(sequence != null && sequence.cycles()));
         if (sequence != null) {
             row.set("identity_generation", column.identity().name().replace('_', ' '))
                     .set("identity_start", Long.toString(sequence.start()))
@@ -228,14 +229,16 @@ final class InformationSchemaRows {
             if (!table.schema().isSystem()) {
                 for (TableGrant grant : catalog.grants(table)) {
                     catalog.execution().tick();
-                    TablePrivilege.in(grant.letters()).forEach(privilege -> action.accept(table, privilege, grant.grantee()));
+                    TablePrivilege.in(grant.letters())
+                            .forEach(privilege -> action.accept(table, privilege, grant.grantee()));
                 }
             }
         }
     }
 
     private Row grant(Relation table, TablePrivilege privilege, @Nullable Role role) {
-        return row(table).set("grantor", catalog.owner(table).name()).set("grantee", role == null ? "PUBLIC" : role.name())
+        return row(table).set("grantor", catalog.owner(table).name())
+                .set("grantee", role == null ? "PUBLIC" : role.name())
                 .set("privilege_type", privilege.name())
                 .set("is_grantable", yesOrNo(role != null && catalog.mayGrant(role.user(), table)));
     }

@@ -113,7 +113,9 @@ final class PrivilegeFunctions {
     private static @Nullable List<String> onTable(CatalogSnapshot catalog, User user, Arguments a) {
         return relation(catalog, a)
                 .map(table -> TablePrivilege.in(catalog.privileges(user, table)).stream().map(Enum::name)
-                        .flatMap(name -> catalog.mayGrant(user, table) ? Stream.of(name, name + GRANT_OPTION) : Stream.of(name))
+                        .flatMap(name -> catalog.mayGrant(user, table)
+                                ? Stream.of(name, name + GRANT_OPTION)
+                                : Stream.of(name))
                         .toList())
                 .orElse(null);
     }

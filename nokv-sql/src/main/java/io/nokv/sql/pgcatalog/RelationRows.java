@@ -135,7 +135,8 @@ final class RelationRows {
                     .set("connamespace", constraint.table().schema().oid()).set("contype", constraint.type().code())
                     .set("convalidated", true).set("conrelid", constraint.table().oid())
                     .set("conindid", constraint.indexOid()).set("confupdtype", " ").set("confdeltype", " ")
-                    .set("confmatchtype", " ").set("conislocal", true).set("connoinherit", constraint.condition() == null)
+                    .set("confmatchtype", " ").set("conislocal", true)
+                    .set("connoinherit", constraint.condition() == null)
                     .set("conkey", constraint.keys()).set("conbin", constraint.condition());
         }
     }
@@ -177,7 +178,8 @@ final class RelationRows {
     private static void tables(CatalogSnapshot catalog, SystemRows rows) {
         for (Relation table : catalog.relations().ofKind(Kind.TABLE)) {
             rows.add().set("schemaname", table.schema().label()).set("tablename", table.name())
-                    .set("tableowner", catalog.owner(table).name()).set("hasindexes", catalog.relations().hasIndex(table))
+                    .set("tableowner", catalog.owner(table).name())
+                    .set("hasindexes", catalog.relations().hasIndex(table))
                     .set("hasrules", false).set("hastriggers", false).set("rowsecurity", false);
         }
     }

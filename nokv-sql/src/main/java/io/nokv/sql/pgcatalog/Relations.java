@@ -101,7 +101,8 @@ final class Relations {
             }
         }
         for (TableDefinition.Check check : table.checks()) {
-            constraints.add(Constraint.ofCheck(oids.next(key(schema, table.name()) + " " + check.name()), relation, check));
+            constraints.add(
+                    Constraint.ofCheck(oids.next(key(schema, table.name()) + " " + check.name()), relation, check));
         }
         for (Attribute column : columns) {
             if (column.sequence() != null) {
@@ -199,7 +200,8 @@ final class Relations {
                 Relation relation = new Relation(oid, schema, table.tableName(), Kind.TABLE, table.remarks(),
                         attributes(TableColumn.ordinary(table.columns()), column -> initial(table, schema, column)),
                         access(table, schema));
-                Index key = new Index(relation, IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true, true,
+                Index key = new Index(relation, IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true,
+                        true,
                         true, null);
                 all.add(relation);
                 all.add(Relation.ofIndex(oid + 1, table.tableName() + "_pk", key));

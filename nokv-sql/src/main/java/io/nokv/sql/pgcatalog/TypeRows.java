@@ -86,7 +86,8 @@ final class TypeRows {
     }
 
     private static void operatorClasses(SystemRows rows) {
-        for (OperatorClass each : CatalogType.all().stream().filter(type -> type.category() != 'P' && type.category() != 'X')
+        for (OperatorClass each : CatalogType.all().stream()
+                .filter(type -> type.category() != 'P' && type.category() != 'X')
                 .map(TypeRows::classOf).distinct().toList()) {
             rows.add().set("oid", each.oid).set("opcmethod", Oids.BTREE).set("opcname", each.type + "_ops")
                     .set("opcnamespace", Schema.PG_CATALOG.oid()).set("opcowner", Oids.OWNER)

@@ -196,10 +196,12 @@ public final class StatementParser {
                 + " FROM information_schema.columns";
         if (names.size() <= 2 && Catalog.isReserved(schema, names.getLast())) {
             return parse(columns + " WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
-                    + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT) + "' ORDER BY ordinal_position");
+                    + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT)
+                    + "' ORDER BY ordinal_position");
         }
         // The cast resolves the name when the statement runs, and fails with 42P01.
-        String name = names.stream().map(part -> '"' + part.replace("\"", "\"\"") + '"').collect(Collectors.joining("."));
+        String name = names.stream().map(part -> '"' + part.replace("\"", "\"\"") + '"')
+                .collect(Collectors.joining("."));
         return parse(columns + " JOIN pg_catalog.pg_namespace n ON nspname = lower(table_schema)"
                 + " JOIN pg_catalog.pg_class c ON relnamespace = n.oid AND relname = table_name WHERE c.oid = '"
                 + name.replace("'", "''") + "'::regclass ORDER BY ordinal_position");

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** The parser for the columns and constraints of CREATE TABLE, and for the actions of ALTER TABLE. */
 final class TableParser {
     /** The types that Spark writes for a database that it has no dialect for. */
-    private static final Map<String, String> COLUMN_TYPES = Map.of("BIT(1)", "boolean", "BYTE", "smallint", "BLOB", "bytea");
+    private static final Map<String, String> COLUMN_TYPES = Map.of("BIT(1)", "boolean", "BYTE", "smallint", "BLOB",
+            "bytea");
     private static final Map<String, String> SERIALS = Map.of("SMALLSERIAL", "smallint", "SERIAL2", "smallint",
             "SERIAL", "integer", "SERIAL4", "integer", "BIGSERIAL", "bigint", "SERIAL8", "bigint");
     private static final Set<String> OTHER_CLAUSES = Keywords.words("COLLATE DEFERRABLE INITIALLY INCLUDE");

@@ -34,10 +34,12 @@ class TableCatalogTest {
     void createTable() throws SQLException {
         ada = SERVER.connect("ada");
         bob = SERVER.connect("bob");
-        execute(ada, """
-                CREATE TABLE "Boxes" (id bigint GENERATED ALWAYS AS IDENTITY (START 5), "Image" text, label varchar(20) DEFAULT 'none',
-                    width numeric(6, 2) NOT NULL, PRIMARY KEY ("Image", id), CONSTRAINT one_label UNIQUE (label),
-                    CONSTRAINT wide CHECK (width > 0))""", "CREATE INDEX by_width ON \"Boxes\" (width DESC, label)",
+        execute(ada,
+                """
+                        CREATE TABLE "Boxes" (id bigint GENERATED ALWAYS AS IDENTITY (START 5), "Image" text, label varchar(20) DEFAULT 'none',
+                            width numeric(6, 2) NOT NULL, PRIMARY KEY ("Image", id), CONSTRAINT one_label UNIQUE (label),
+                            CONSTRAINT wide CHECK (width > 0))""",
+                "CREATE INDEX by_width ON \"Boxes\" (width DESC, label)",
                 "COMMENT ON TABLE \"Boxes\" IS 'Bounding boxes'", "COMMENT ON COLUMN \"Boxes\".width IS 'In pixels'");
     }
 
@@ -66,8 +68,9 @@ class TableCatalogTest {
         execute(ada, "GRANT SELECT, UPDATE ON \"Boxes\" TO bob");
         try (Connection connection = connect("bob", natively)) {
             DatabaseMetaData metadata = connection.getMetaData();
-            assertEquals(List.of("Boxes|TABLE|Bounding boxes"), columns(metadata.getTables(null, "%", "Box%", new String[]{"TABLE"}),
-                    "TABLE_NAME", "TABLE_TYPE", "REMARKS"));
+            assertEquals(List.of("Boxes|TABLE|Bounding boxes"),
+                    columns(metadata.getTables(null, "%", "Box%", new String[]{"TABLE"}),
+                            "TABLE_NAME", "TABLE_TYPE", "REMARKS"));
             assertEquals(List.of("id|-5|NO|null|YES", "Image|12|NO|null|NO", "label|12|YES|'none'|NO",
                     "width|" + (natively ? 3 : 2) + "|NO|null|NO"),
                     columns(metadata.getColumns(null, null, "Boxes", "%"), "COLUMN_NAME", "DATA_TYPE", "IS_NULLABLE",
@@ -80,14 +83,16 @@ class TableCatalogTest {
                     "by_width|width|D", "by_width|label|A");
             for (boolean unique : List.of(false, true)) {
                 assertEquals(indexes.subList(0, unique ? 3 : 5),
-                        columns(metadata.getIndexInfo(null, null, "Boxes", unique, true), "INDEX_NAME", "COLUMN_NAME", "ASC_OR_DESC"));
+                        columns(metadata.getIndexInfo(null, null, "Boxes", unique, true), "INDEX_NAME", "COLUMN_NAME",
+                                "ASC_OR_DESC"));
             }
             assertEquals(List.of("bob|SELECT|NO", "bob|UPDATE|NO"),
                     columns(metadata.getTablePrivileges(null, null, "Boxes"), "GRANTEE", "PRIVILEGE", "IS_GRANTABLE")
                             .stream().filter(grant -> grant.startsWith("bob")).toList());
             // pgJDBC lists only the owner for a column that has no grants of its own.
-            assertTrue(!natively || columns(metadata.getColumnPrivileges(null, null, "Boxes", "lab%"), "COLUMN_NAME", "GRANTEE",
-                    "PRIVILEGE").contains("label|bob|UPDATE"));
+            assertTrue(!natively
+                    || columns(metadata.getColumnPrivileges(null, null, "Boxes", "lab%"), "COLUMN_NAME", "GRANTEE",
+                            "PRIVILEGE").contains("label|bob|UPDATE"));
         }
     }
 
@@ -99,7 +104,8 @@ class TableCatalogTest {
             execute(connection, "CREATE TABLE drafted (k int)", "ALTER TABLE \"Boxes\" DROP label");
             DatabaseMetaData metadata = connection.getMetaData();
             assertEquals(List.of("k"), columns(metadata.getColumns(null, null, "drafted", "%"), "COLUMN_NAME"));
-            assertEquals(List.of("id", "Image", "width"), columns(metadata.getColumns(null, null, "Boxes", "%"), "COLUMN_NAME"));
+            assertEquals(List.of("id", "Image", "width"),
+                    columns(metadata.getColumns(null, null, "Boxes", "%"), "COLUMN_NAME"));
             assertEquals("k|integer|null|YES", text(connection, "DESCRIBE drafted"));
             assertTrue(rows(connection, "SHOW TABLES").containsAll(List.of("Boxes", "drafted", "files")));
             assertFalse(rows(ada, "SHOW TABLES").contains("drafted"));
@@ -154,7 +160,8 @@ class TableCatalogTest {
 
     @Test
     void theCatalogsHaveConstraintsAndSequences() throws SQLException {
-        assertEquals("Boxes_pkey|PRIMARY KEY (\"Image\", id), one_label|UNIQUE (label), wide|CHECK ((width > 0))", text(ada,
+        assertEquals("Boxes_pkey|PRIMARY KEY (\"Image\", id), one_label|UNIQUE (label), wide|CHECK ((width > 0))", text(
+                ada,
                 "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'public.\"Boxes\"'::regclass ORDER BY 1"));
         assertEquals("PRIMARY KEY|Image|1, PRIMARY KEY|id|2, UNIQUE|label|1, CHECK|null|null", text(ada, """
                 SELECT constraint_type, column_name, ordinal_position FROM information_schema.table_constraints c

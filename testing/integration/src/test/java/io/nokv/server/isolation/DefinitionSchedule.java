@@ -211,9 +211,11 @@ final class DefinitionSchedule implements Schedules.Interleaving {
         String expected = predict(step, after);
         // A statement may detect the conflict that its commit would have.
         boolean mayConflict = (session.readCommitted && conflict != Conflict.NONE)
-                || (step.kind() != Kind.QUERY && since(work).anyMatch(other -> other.defines || step.kind() == Kind.DEFINITION))
+                || (step.kind() != Kind.QUERY
+                        && since(work).anyMatch(other -> other.defines || step.kind() == Kind.DEFINITION))
                 || (step.kind() != Kind.QUERY && conflict != Conflict.NONE);
-        if (!expect(session, session.readCommitted && conflict == Conflict.CERTAIN ? CONFLICT : expected, actual, mayConflict)) {
+        if (!expect(session, session.readCommitted && conflict == Conflict.CERTAIN ? CONFLICT : expected, actual,
+                mayConflict)) {
             abort(session);
         } else if (hasEffect(step, actual)) {
             work.view = after;

@@ -253,9 +253,11 @@ final class Schedule implements Schedules.Interleaving {
     private List<Session> keyHolders(Session requester, Statement statement, List<Node> rows) {
         List<Object> keys = workload.lockedKeys(statement, rows);
         requester.keys.addAll(keys);
-        return sessions.stream().filter(other -> !other.equals(requester) && (other.readCommitted || requester.readCommitted)
-                && (other.inBlock || (waiter != null && waiter.session.equals(other)))
-                && keys.stream().anyMatch(other.keys::contains)).toList();
+        return sessions.stream()
+                .filter(other -> !other.equals(requester) && (other.readCommitted || requester.readCommitted)
+                        && (other.inBlock || (waiter != null && waiter.session.equals(other)))
+                        && keys.stream().anyMatch(other.keys::contains))
+                .toList();
     }
 
     /** Returns whether a request could meet a lock that a waiting or restarted statement may have taken. */

@@ -36,7 +36,8 @@ public final class Schedules {
      * @param engines those of the servers of one database, which the sessions use in turn
      * @return the number of events of each kind
      */
-    public static Map<String, Integer> run(Kind kind, List<SqlEngine> engines, String mount, Random random, int minSchedules,
+    public static Map<String, Integer> run(Kind kind, List<SqlEngine> engines, String mount, Random random,
+            int minSchedules,
             long minSeconds) {
         Map<String, Integer> counts = new TreeMap<>();
         Long only = Long.getLong("nokv.schedule");
@@ -60,7 +61,8 @@ public final class Schedules {
 
     /** In a database with several servers, plain writes take no locks until a statement has used a locking clause. */
     private static void activateLocks(List<Client> clients) {
-        for (String sql : List.of("INSERT INTO files (path) VALUES ('/first') ON CONFLICT DO NOTHING", "SELECT 1 FROM files FOR UPDATE")) {
+        for (String sql : List.of("INSERT INTO files (path) VALUES ('/first') ON CONFLICT DO NOTHING",
+                "SELECT 1 FROM files FOR UPDATE")) {
             clients.getFirst().start(sql, List.of());
             clients.getFirst().result();
         }

@@ -82,7 +82,8 @@ final class TableState {
     static Step query(boolean byIndex) {
         return step("SELECT * FROM defined" + (byIndex ? " WHERE v BETWEEN 0 AND 100" : "") + " ORDER BY k", Kind.QUERY,
                 state -> state.rows.entrySet().stream()
-                        .map(row -> row.getKey() + "|" + row.getValue().v + (state.hasExtra ? "|" + row.getValue().extra : ""))
+                        .map(row -> row.getKey() + "|" + row.getValue().v
+                                + (state.hasExtra ? "|" + row.getValue().extra : ""))
                         .toList().toString());
     }
 
@@ -159,7 +160,8 @@ final class TableState {
     }
 
     private static Step toggleCheck(boolean adds) {
-        return step("ALTER TABLE defined " + (adds ? "ADD CONSTRAINT positive CHECK (v > 0)" : "DROP CONSTRAINT positive"),
+        return step(
+                "ALTER TABLE defined " + (adds ? "ADD CONSTRAINT positive CHECK (v > 0)" : "DROP CONSTRAINT positive"),
                 Kind.DEFINITION, state -> {
                     require(state.hasCheck != adds, adds ? "42710" : "42704");
                     state.hasCheck = adds;

@@ -94,7 +94,8 @@ final class Sources {
     }
 
     private Source table(String alias, Scope outer) {
-        String table = dice.pick("entries", "entries", "dentries", "inodes", "inodes", "files", "kept", "small", "saved", "saved");
+        String table = dice.pick("entries", "entries", "dentries", "inodes", "inodes", "files", "kept", "small",
+                "saved", "saved");
         List<Scope.Column> columns = new ArrayList<>();
         columns.add(Scope.Column.named(alias + ".inode", LONG));
         if (!table.equals("inodes")) {

@@ -41,7 +41,8 @@ final class RandomTablesTest {
     /** PostgreSQL rewrites the text of a check, so only its columns are compared. */
     private static final String CONSTRAINTS = "SELECT relname, conname, contype, CASE WHEN contype <> 'c' THEN pg_get_constraintdef(k.oid) END,"
             + " attname FROM pg_constraint k JOIN pg_class c ON c.oid = conrelid"
-            + " JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) WHERE contype <> 'n' AND relname" + OURS
+            + " JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) WHERE contype <> 'n' AND relname"
+            + OURS
             + " ORDER BY 1, 2, 5";
 
     private final Map<String, Integer> counts = new TreeMap<>();
@@ -108,7 +109,8 @@ final class RandomTablesTest {
                 compare("SAVEPOINT earlier");
             } else if (inBlock && choice < 5) {
                 inBlock = choice >= 3;
-                compare(List.of("COMMIT", "COMMIT", "ROLLBACK", "SAVEPOINT earlier", "ROLLBACK TO earlier").get(choice));
+                compare(List.of("COMMIT", "COMMIT", "ROLLBACK", "SAVEPOINT earlier", "ROLLBACK TO earlier")
+                        .get(choice));
                 compareEverything(statements);
             } else {
                 run(statements, inBlock);

@@ -34,11 +34,13 @@ final class TableStatements {
 
     private static final Map<Character, Type> TYPES = Map.of(
             'i', new Type("integer", "-2147483647", "-256", "-1", "0", "1", "2", "3", "4", "255", "256", "2147483647"),
-            'b', new Type("bigint", "-9223372036854775807", "-1", "0", "1", "2", "3", "4294967296", "9223372036854775807"),
+            'b',
+            new Type("bigint", "-9223372036854775807", "-1", "0", "1", "2", "3", "4294967296", "9223372036854775807"),
             's', new Type("text", "''", "' '", "'B'", "'a'", "'a '", "'a%'", "'ab'", "'b'", "'é'", "'😀'"),
             'v', new Type("varchar(2)", "''", "'a'", "'aa'", "'ab'", "'b'", "'éé'"),
             'n', new Type("numeric(6, 2)", "-100", "-1.5", "-0.01", "0", "0.10", "1", "1.5", "10", "9999.99"),
-            'f', new Type("double precision", "-1e30::float8", "-0.5::float8", "0::float8", "0.25::float8", "3::float8"),
+            'f',
+            new Type("double precision", "-1e30::float8", "-0.5::float8", "0::float8", "0.25::float8", "3::float8"),
             'y', new Type("boolean", "false", "true"),
             'd', new Type("date", "DATE '1969-12-31'", "DATE '1970-01-01'", "DATE '2026-02-02'", "DATE '2026-02-03'"),
             'w', new Type("timestamptz", "TIMESTAMPTZ '1969-12-31 23:59:59.999Z'", "TIMESTAMPTZ '1970-01-01 00:00:00Z'",
@@ -104,7 +106,8 @@ final class TableStatements {
             elements.add("PRIMARY KEY (" + String.join(", ", some(columns, 2)) + ")");
         }
         if (oneIn(3)) {
-            elements.add("CONSTRAINT c" + ++names + " CHECK (" + check(pick(columns)) + " OR " + check(pick(columns)) + ")");
+            elements.add(
+                    "CONSTRAINT c" + ++names + " CHECK (" + check(pick(columns)) + " OR " + check(pick(columns)) + ")");
         }
         return single("CREATE TABLE " + table + " (" + String.join(", ", elements) + ")");
     }
@@ -128,18 +131,22 @@ final class TableStatements {
         String column = pick(columns);
         String alter = "ALTER TABLE " + table;
         return switch (random.nextInt(24)) {
-            case 0, 1, 2, 3, 4, 5 -> single("CREATE " + maybe(4, "UNIQUE ") + "INDEX k" + ++names + " ON " + table + " ("
-                    + join(some(columns, 3), key -> key + maybe(4, " DESC")) + ")");
+            case 0, 1, 2, 3, 4, 5 ->
+                single("CREATE " + maybe(4, "UNIQUE ") + "INDEX k" + ++names + " ON " + table + " ("
+                        + join(some(columns, 3), key -> key + maybe(4, " DESC")) + ")");
             case 6, 7 -> single("DROP INDEX " + (indexes.isEmpty() ? "IF EXISTS k0" : pick(indexes)));
             case 8, 9, 10 -> multiple(alter + " ADD COLUMN " + declaration(newColumn()));
             case 11, 12 -> single(columns.size() == 1 ? "DROP TABLE " + table : alter + " DROP COLUMN " + column);
             case 13 -> single(alter + " RENAME COLUMN " + column + " TO " + column.charAt(0) + ++names);
             case 14 -> single(alter + " RENAME TO " + pick(TABLES));
-            case 15 -> single(alter + " ALTER " + column + (oneIn(3) ? " DROP DEFAULT" : " SET DEFAULT " + value(column)));
+            case 15 ->
+                single(alter + " ALTER " + column + (oneIn(3) ? " DROP DEFAULT" : " SET DEFAULT " + value(column)));
             case 16 -> single(alter + " ALTER " + column + (oneIn(2) ? " DROP" : " SET") + " NOT NULL");
-            case 17, 18 -> single(alter + " ADD CONSTRAINT c" + ++names + " UNIQUE (" + String.join(", ", some(columns, 2)) + ")");
+            case 17, 18 ->
+                single(alter + " ADD CONSTRAINT c" + ++names + " UNIQUE (" + String.join(", ", some(columns, 2)) + ")");
             case 19 -> single(alter + " ADD CONSTRAINT c" + ++names + " CHECK (" + check(column) + ")");
-            case 20 -> multiple(alter + " ADD CONSTRAINT c" + ++names + " PRIMARY KEY (" + String.join(", ", some(columns, 2)) + ")");
+            case 20 -> multiple(alter + " ADD CONSTRAINT c" + ++names + " PRIMARY KEY ("
+                    + String.join(", ", some(columns, 2)) + ")");
             case 21 -> single(constraints.isEmpty()
                     ? alter + " DROP CONSTRAINT c0"
                     : "ALTER TABLE " + pick(constraints).replace(" ", " DROP CONSTRAINT "));
@@ -164,15 +171,18 @@ final class TableStatements {
                     + " DO UPDATE SET " + column + " = " + (oneIn(2) ? "excluded." + column : valueOrNull(column))
                     + maybe(3, " WHERE " + table + "." + condition(all)) + returning);
             case 10, 11, 12 -> multiple("UPDATE " + table + " SET "
-                    + join(some(all, 2), each -> each + " = " + (oneIn(8) ? "DEFAULT" : oneIn(8) ? each : valueOrNull(each)))
+                    + join(some(all, 2),
+                            each -> each + " = " + (oneIn(8) ? "DEFAULT" : oneIn(8) ? each : valueOrNull(each)))
                     + where(table) + returning);
-            case 13 -> single("DELETE FROM " + table + " WHERE " + condition(all) + " AND " + condition(all) + returning);
+            case 13 ->
+                single("DELETE FROM " + table + " WHERE " + condition(all) + " AND " + condition(all) + returning);
             default -> merge(table, column);
         };
     }
 
     private String conflictTarget(String table) {
-        List<String> keys = constraints.stream().filter(each -> each.startsWith(table + " ") && !each.contains("_check"))
+        List<String> keys = constraints.stream()
+                .filter(each -> each.startsWith(table + " ") && !each.contains("_check"))
                 .toList();
         return keys.isEmpty() || oneIn(4)
                 ? "(" + String.join(", ", some(tables.get(table), 2)) + ")"
@@ -186,8 +196,10 @@ final class TableStatements {
         return multiple("MERGE INTO " + table + " USING (VALUES (" + value(column) + ")) AS given (wanted) ON " + column
                 + " = wanted WHEN MATCHED" + maybe(3, " AND " + condition(tables.get(table))) + " THEN "
                 + (oneIn(3) ? "DELETE" : "UPDATE SET " + changed + " = " + valueOrNull(changed))
-                + " WHEN NOT MATCHED THEN INSERT (" + column + others.stream().map(each -> ", " + each).collect(Collectors.joining())
-                + ") VALUES (wanted" + others.stream().map(each -> ", " + valueOrNull(each)).collect(Collectors.joining()) + ")");
+                + " WHEN NOT MATCHED THEN INSERT (" + column
+                + others.stream().map(each -> ", " + each).collect(Collectors.joining())
+                + ") VALUES (wanted"
+                + others.stream().map(each -> ", " + valueOrNull(each)).collect(Collectors.joining()) + ")");
     }
 
     private String rows(List<String> columns) {
@@ -207,19 +219,25 @@ final class TableStatements {
             case 0, 1 -> {
                 List<String> keys = some(columns, 2);
                 return new Generated("SELECT " + String.join(", ", keys) + " FROM " + table + maybe(2, where(table))
-                        + " ORDER BY " + join(keys, key -> key + maybe(2, " DESC") + maybe(6, pick(List.of(" NULLS FIRST", " NULLS LAST"))))
+                        + " ORDER BY "
+                        + join(keys,
+                                key -> key + maybe(2, " DESC") + maybe(6, pick(List.of(" NULLS FIRST", " NULLS LAST"))))
                         + maybe(2, " LIMIT " + (1 + random.nextInt(4))), true, true);
             }
             case 2 -> {
                 String other = pick(tables.keySet().stream().sorted().toList());
-                List<String> alike = tables.get(other).stream().filter(each -> each.charAt(0) == column.charAt(0)).toList();
+                List<String> alike = tables.get(other).stream().filter(each -> each.charAt(0) == column.charAt(0))
+                        .toList();
                 return single("SELECT * FROM " + table + " l " + pick(List.of("", "LEFT ")) + "JOIN " + other + " r ON "
-                        + (alike.isEmpty() ? "r." + condition(tables.get(other)) : "l." + column + " = r." + pick(alike))
+                        + (alike.isEmpty()
+                                ? "r." + condition(tables.get(other))
+                                : "l." + column + " = r." + pick(alike))
                         + maybe(2, " WHERE l." + condition(columns)));
             }
             case 3 -> {
                 return single("SELECT count(*), count(" + column + ")"
-                        + (column.matches("[xy].*") ? "" : ", min(" + column + "), max(" + column + ")") + " FROM " + table
+                        + (column.matches("[xy].*") ? "" : ", min(" + column + "), max(" + column + ")") + " FROM "
+                        + table
                         + maybe(2, where(table)));
             }
             default -> {
