@@ -215,10 +215,10 @@ final class TableStatements {
     private Generated query(String table) {
         List<String> columns = tables.get(table);
         String column = pick(columns);
-        switch (random.nextInt(8)) {
+        return switch (random.nextInt(8)) {
             case 0, 1 -> {
                 List<String> keys = some(columns, 2);
-                return new Generated("SELECT " + String.join(", ", keys) + " FROM " + table + maybe(2, where(table))
+                yield new Generated("SELECT " + String.join(", ", keys) + " FROM " + table + maybe(2, where(table))
                         + " ORDER BY "
                         + join(keys,
                                 key -> key + maybe(2, " DESC") + maybe(6, pick(List.of(" NULLS FIRST", " NULLS LAST"))))
@@ -228,23 +228,19 @@ final class TableStatements {
                 String other = pick(tables.keySet().stream().sorted().toList());
                 List<String> alike = tables.get(other).stream().filter(each -> each.charAt(0) == column.charAt(0))
                         .toList();
-                return single("SELECT * FROM " + table + " l " + pick(List.of("", "LEFT ")) + "JOIN " + other + " r ON "
+                yield single("SELECT * FROM " + table + " l " + pick(List.of("", "LEFT ")) + "JOIN " + other + " r ON "
                         + (alike.isEmpty()
                                 ? "r." + condition(tables.get(other))
                                 : "l." + column + " = r." + pick(alike))
                         + maybe(2, " WHERE l." + condition(columns)));
             }
-            case 3 -> {
-                return single("SELECT count(*), count(" + column + ")"
+            case 3 -> single("SELECT count(*), count(" + column + ")"
                         + (column.matches("[xy].*") ? "" : ", min(" + column + "), max(" + column + ")") + " FROM "
                         + table
                         + maybe(2, where(table)));
-            }
-            default -> {
-                return single("SELECT " + (oneIn(3) ? column : "*") + " FROM " + table + where(table)
+            default -> single("SELECT " + (oneIn(3) ? column : "*") + " FROM " + table + where(table)
                         + maybe(4, pick(List.of(" FOR UPDATE", " FOR SHARE", " FOR UPDATE SKIP LOCKED"))));
-            }
-        }
+        };
     }
 
     private String where(String table) {
