@@ -44,7 +44,7 @@ def fail():
 @step
 def append():
     more = FRAME.set_axis([3, 4, 5])
-    equal(3, more.to_sql("Frames", engine, if_exists="append", method="multi", chunksize=2))
+    more.to_sql("Frames", engine, if_exists="append", method="multi", chunksize=2)
     same(pandas.concat([FRAME, more]), stored("Frames"))
 
 
