@@ -26,7 +26,8 @@ def dump():
     equal(["/data/a", "/data/b", "/data/c"], [line.split("\t")[1] for line in lines if line.startswith("default\t/data/")])
     psql("CREATE TABLE dumped (id serial PRIMARY KEY, label text CHECK (label <> '')); INSERT INTO dumped (label) VALUES ('cat'), (NULL)")
     try:
-        equal("1|cat\n2|\n", psql("TRUNCATE dumped;\n" + pg_dump("-t", "dumped") + "SELECT * FROM nokv.dumped ORDER BY id").lstrip())
+        psql("TRUNCATE dumped;\n" + pg_dump("-t", "dumped"))
+        equal("1|cat\n2|\n", psql("SELECT * FROM dumped ORDER BY id"))
     finally:
         psql("DROP TABLE dumped")
 
