@@ -72,8 +72,8 @@ class CapabilitiesTest {
             Map.entry("supportsCatalogsInTableDefinitions", "CREATE TABLE \"default\".nokv.t (a INTEGER)"),
             Map.entry("supportsStoredProcedures", "CALL p()"),
             Map.entry("supportsSavepoints", "SAVEPOINT s"),
-            Map.entry("supportsAlterTableWithAddColumn", "ALTER TABLE entries ADD COLUMN a INTEGER"),
-            Map.entry("supportsAlterTableWithDropColumn", "ALTER TABLE entries DROP COLUMN size"),
+            Map.entry("supportsAlterTableWithAddColumn", "ALTER TABLE altered ADD COLUMN a INTEGER"),
+            Map.entry("supportsAlterTableWithDropColumn", "ALTER TABLE altered DROP COLUMN size"),
             Map.entry("supportsPositionedDelete", "DELETE FROM entries WHERE CURRENT OF c"),
             Map.entry("supportsPositionedUpdate", "UPDATE entries SET size = 1 WHERE CURRENT OF c"));
 
@@ -98,6 +98,7 @@ class CapabilitiesTest {
         try (OpenWay open = Way.MEMORY.open(directory);
                 Connection c = open.connect();
                 Statement s = c.createStatement()) {
+            s.execute("CREATE TABLE nokv.altered (k INTEGER, size BIGINT)");
             Map<String, Boolean> told = new TreeMap<>();
             Map<String, Boolean> found = new TreeMap<>();
             for (Map.Entry<String, String> entry : STATEMENTS.entrySet()) {
@@ -107,7 +108,6 @@ class CapabilitiesTest {
                 found.put(entry.getKey(), works(s, entry.getValue()));
             }
             assertEquals(lines(found), lines(told));
-            // There is no CREATE TABLE, but tools ask so whether there are schemas.
             assertTrue(c.getMetaData().supportsSchemasInTableDefinitions());
             // Whether a table may not be its own correlation name.
             assertEquals(!works(s, "SELECT 1 FROM entries entries"),

@@ -235,11 +235,11 @@ final class TableStatements {
                         + maybe(2, " WHERE l." + condition(columns)));
             }
             case 3 -> single("SELECT count(*), count(" + column + ")"
-                        + (column.matches("[xy].*") ? "" : ", min(" + column + "), max(" + column + ")") + " FROM "
-                        + table
-                        + maybe(2, where(table)));
+                    + (column.matches("[xy].*") ? "" : ", min(" + column + "), max(" + column + ")") + " FROM "
+                    + table
+                    + maybe(2, where(table)));
             default -> single("SELECT " + (oneIn(3) ? column : "*") + " FROM " + table + where(table)
-                        + maybe(4, pick(List.of(" FOR UPDATE", " FOR SHARE", " FOR UPDATE SKIP LOCKED"))));
+                    + maybe(4, pick(List.of(" FOR UPDATE", " FOR SHARE", " FOR UPDATE SKIP LOCKED"))));
         };
     }
 
