@@ -1,7 +1,7 @@
 -- UUIDs.
 SELECT md5(path)::uuid FROM files WHERE uid = 1
 SELECT name FROM files ORDER BY md5(path)::uuid
-SELECT uuid 'A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11', '{a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11}'::uuid::text, 'a0ee-bc99-9c0b-4ef8-bb6d-6bb9-bd38-0a11'::uuid, pg_typeof(gen_random_uuid())::text
+SELECT uuid 'A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11', '{a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11}'::uuid::text, 'a0ee-bc99-9c0b-4ef8-bb6d-6bb9-bd38-0a11'::uuid, pg_typeof(gen_random_uuid()::uuid)::text
 SELECT count(*), count(DISTINCT md5(extension)::uuid) FROM files WHERE md5(path)::uuid > '80000000-0000-0000-0000-000000000000'
 SELECT array_agg(md5(v)::uuid ORDER BY k), jsonb_agg(md5(v)::uuid ORDER BY k), string_agg('id:' || md5(v)::uuid, ',' ORDER BY k) FROM t
 SELECT a.k, coalesce(md5(a.v)::uuid, '00000000-0000-0000-0000-000000000000') FROM t a LEFT JOIN t b ON md5(a.v)::uuid = md5(b.v)::uuid

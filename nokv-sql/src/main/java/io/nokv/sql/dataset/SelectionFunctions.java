@@ -13,13 +13,12 @@ import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.Values;
-import io.nokv.sql.type.Dialect;
-import io.nokv.sql.type.Uuid;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Signature;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +46,9 @@ public final class SelectionFunctions {
         for (Column.Type type : List.of(INTEGER, BIGINT, Column.Type.DECIMAL, DOUBLE, Column.Type.TIMESTAMP)) {
             table.addTotal("WIDTH_BUCKET", INTEGER, List.of(type, type.array()), v -> bucket(v[0], (ArrayValue) v[1]));
         }
-        // Release 0.4.0 had no type uuid.
-        boolean asText = table.dialect() != Dialect.POSTGRESQL;
         table.add("GEN_RANDOM_UUID", Signature
-                .of(asText ? VARCHAR : Column.Type.UUID, List.of(),
-                        Computed.ofSession("GEN_RANDOM_UUID", (_, frame) -> {
-                            Uuid uuid = uuid(DatasetFunctions.random(frame).entropy());
-                            return asText ? uuid.toString() : uuid;
-                        }))
+                .of(VARCHAR, List.of(), Computed.ofSession("GEN_RANDOM_UUID",
+                        (_, frame) -> uuid(DatasetFunctions.random(frame).entropy())))
                 .asTotal());
     }
 
@@ -106,7 +100,8 @@ public final class SelectionFunctions {
     }
 
     /** Returns a UUID of version 4. */
-    private static Uuid uuid(Entropy entropy) {
-        return new Uuid((entropy.nextLong() & ~0xF000L) | 0x4000L, (entropy.nextLong() >>> 2) | Long.MIN_VALUE);
+    private static String uuid(Entropy entropy) {
+        return new UUID((entropy.nextLong() & ~0xF000L) | 0x4000L, (entropy.nextLong() >>> 2) | Long.MIN_VALUE)
+                .toString();
     }
 }

@@ -298,7 +298,7 @@ final class TableDraft {
             }
             case Alteration.SetNotNull set -> setNotNull(require(set.column()), set.notNull());
             case Alteration.SetDefault set -> {
-                Field field = requireNoIdentity(require(set.column()));
+                Field field = temporary ? require(set.column()) : requireNoIdentity(require(set.column()));
                 typesOf(List.of(cast(set.expression(), "text")));
                 setDefault(field, set.expression());
                 newDefaults.add(field.label);
@@ -341,7 +341,8 @@ final class TableDraft {
     }
 
     private void setNotNull(Field field, boolean notNull) {
-        if (!notNull && constraints.primaryKey().contains(requireNoIdentity(field).column.name())) {
+        // Release 0.4.0 allowed this on temporary tables, and also a new default for an identity column.
+        if (!notNull && !temporary && constraints.primaryKey().contains(requireNoIdentity(field).column.name())) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure("column \"" + field.label + "\" is in a primary key");
         }
         field.setNullable(!notNull);

@@ -53,16 +53,16 @@ final class UuidTest {
     }
 
     @Test
-    void aRandomUuidIsTextInTheDialectNokvAndFitsAColumnInBoth() {
+    void aRandomUuidIsTextAsInEarlierReleasesAndFitsAColumn() {
         sql.update("CREATE TEMP TABLE u (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), v int)");
         for (String dialect : List.of("nokv", "postgresql")) {
             sql.update("SET nokv.dialect = " + dialect);
-            assertEquals(dialect.equals("nokv") ? "character varying" : "uuid",
-                    sql.value("SELECT pg_typeof(gen_random_uuid())::text"));
+            assertEquals(32, sql.value("SELECT length(replace(gen_random_uuid(), '-', ''))"));
+            sql.update("INSERT INTO u SELECT gen_random_uuid(), 0");
             sql.update("INSERT INTO u (v) VALUES (1), (2)");
             sql.update("INSERT INTO u VALUES (gen_random_uuid(), 3)");
         }
-        assertEquals(6L, sql.value("SELECT count(DISTINCT id) FROM u WHERE substr(id::text, 15, 1) = '4'"));
+        assertEquals(8L, sql.value("SELECT count(DISTINCT id) FROM u WHERE substr(id::text, 15, 1) = '4'"));
         assertEquals("23505", sql.state("INSERT INTO u SELECT upper(id::text)::uuid FROM u"));
     }
 }

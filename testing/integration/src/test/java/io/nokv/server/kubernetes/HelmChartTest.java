@@ -86,7 +86,6 @@ class HelmChartTest {
         for (String config : configs) {
             Path named = Files.writeString(directory.resolve("nokv.json"), config);
             assertEquals(List.of(), ConfigFile.layers(named, directory).problems());
-            assertTrue(ConfigFile.find(named, directory).postgres().defaults());
         }
     }
 
