@@ -135,6 +135,7 @@ class ConsoleScreenshotsTest {
                         SELECT * FROM SCHEDULE_SNAPSHOTS('@', 0, 7, 4);
                         INSERT INTO consumers (name, directory, max_attempts) VALUES ('thumbnails', INODE_OF('/datasets/video'), 1);
                         INSERT INTO files (path) VALUES ('/datasets/video/scene-00301.mp4'), ('/datasets/video/scene-00302.mp4');
+                        CREATE TABLE runs (id BIGINT PRIMARY KEY, model TEXT, val_loss DOUBLE PRECISION);
                         CREATE VIEW shards AS SELECT path, size FROM files WHERE extension = 'tar'
                         """
                         .replace("@", EVALS));

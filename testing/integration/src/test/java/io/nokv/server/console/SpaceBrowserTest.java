@@ -151,10 +151,20 @@ class SpaceBrowserTest {
     @ValueSource(strings = {"root", "ada"})
     void theSqlPageListsUsersTablesAndCountsHiddenColumns(String user) throws Exception {
         root.write("CREATE VIEW " + user + "_view AS SELECT 1 AS n; GRANT SELECT ON " + user + "_view TO ada");
+        root.write("CREATE TABLE \"<b>" + user + "\" (id BIGINT PRIMARY KEY, \"<i>\" TEXT); INSERT INTO \"<b>" + user
+                + "\" VALUES (1, 'stored'); GRANT SELECT ON \"<b>" + user + "\" TO ada");
+        root.write("CREATE TABLE IF NOT EXISTS ungranted (id BIGINT)");
         browser.look(1000, 700, "light");
         open(user, "sql");
         browser.await("[aria-label='Users’ views'] summary", user + "_view");
         browser.await("[aria-label='Built-in'] summary", "files");
+        assertEquals(user.equals("root"), browser.texts(".tables summary").contains("ungranted"));
+        browser.click("[aria-label='Users’ tables'] summary", "<b>" + user);
+        browser.await(".tables details[open] button", "<i>");
+        browser.value("document.getElementById('editor').select()");
+        browser.click(".tables details[open] button", "Insert a query");
+        browser.press("Control+Enter");
+        browser.await(".result td", "stored");
         browser.fill("#editor", "SELECT * FROM files");
         browser.press("Control+Enter");
         browser.await(".more-columns:not([hidden])", "more to the right");
