@@ -103,6 +103,25 @@ class StoredTablesFormatTest {
     }
 
     @Test
+    void copiesRestoresAndExportsOfFilesIgnoreTheTables() throws IOException, SQLException {
+        try (LocalServer server = LocalServer.start(data)) {
+            for (String text : List.of("SELECT * FROM CLONE_SUBTREE('/images', '/clone')",
+                    "SELECT * FROM CREATE_DRAFT('/images', '/draft')",
+                    "INSERT INTO files (path) VALUES ('/draft/2.jpg')",
+                    "SELECT * FROM MERGE_DRAFT('/draft')", "SELECT * FROM RESTORE_SUBTREE('/images', 'early')")) {
+                sql(server, "default", "root", text);
+            }
+            assertEquals(List.of("/clone/1.jpg", "/draft/1.jpg", "/draft/2.jpg", "/images/1.jpg"),
+                    sql(server, "default", "root", "SELECT path FROM files WHERE type = 'FILE' ORDER BY path"));
+            assertTables(server, "default");
+        }
+        Path file = directory.resolve("export.jsonl");
+        CapturedRun.of("export", file.toString(), "--data", data.toString()).expect(0);
+        String export = Files.readString(file);
+        assertEquals(List.of(true, false), List.of(export.contains("clone/1.jpg"), export.contains("animal")), export);
+    }
+
+    @Test
     void fsckComparesTheIndexesWithTheRows() {
         try (LocalServer server = LocalServer.start(data)) {
             try (NamespaceTxn txn = server.database().namespace().begin()) {
