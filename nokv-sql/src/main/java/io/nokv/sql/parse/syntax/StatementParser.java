@@ -200,7 +200,8 @@ public final class StatementParser {
                     + "' ORDER BY ordinal_position");
         }
         // The cast resolves the name when the statement runs, and fails with 42P01.
-        String name = names.stream().map(part -> '"' + part.replace("\"", "\"\"") + '"')
+        String name = names.stream()
+                .map(part -> part.matches("[a-zA-Z_]\\w*") ? part : '"' + part.replace("\"", "\"\"") + '"')
                 .collect(Collectors.joining("."));
         return parse(columns + " JOIN pg_catalog.pg_namespace n ON nspname = lower(table_schema)"
                 + " JOIN pg_catalog.pg_class c ON relnamespace = n.oid AND relname = table_name WHERE c.oid = '"

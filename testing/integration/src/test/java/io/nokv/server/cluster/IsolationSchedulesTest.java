@@ -66,8 +66,9 @@ final class IsolationSchedulesTest {
                 new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new RealVfs(directory)));
     }
 
+    /** The schedules with DDL need lock timeouts, which the manual clock of this namespace never reaches. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"FILES", "ROWS"})
     void whenEveryTransactionIsStaged(Kind kind) {
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(this::openStaging);
                 NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
