@@ -156,9 +156,19 @@ final class DirectorySource implements TreeSource {
     }
 
     @Override
-    public boolean displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
+    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
         MovedLabels moved = labels;
-        return moved != null && moved.displace(path, stored, storedLabels, how, heir);
+        if (moved != null) {
+            moved.displace(path, stored, storedLabels, how, heir, true);
+        }
+    }
+
+    @Override
+    public void beforeCommit() {
+        MovedLabels moved = labels;
+        if (moved != null) {
+            moved.flush();
+        }
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.nokv.load.posix.FileStatus;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The evidence by which a stored entry is recognized as a file of the source. The constants are in the order of their strength. */
+/** The evidence by which a stored entry is recognized as a file of the source. The constants are in the order of their strength, which is stored. */
 enum FileIdentity {
     /** The inode number and the birth time. The number alone is not enough, because file systems reuse it. */
     BIRTH(1),

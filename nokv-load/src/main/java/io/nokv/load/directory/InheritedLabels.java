@@ -36,11 +36,11 @@ final class InheritedLabels {
     private final Set<Long> contested = new HashSet<>();
     private final Set<Long> claimed = new HashSet<>();
 
-    /** Records that the labels of the file {@code former} are on {@code heir}. */
-    void add(long heir, Attributes former, List<Xattr> labels) {
+    /** Records that the labels of a file of the source are on {@code heir}. */
+    void add(long heir, long sourceInode, long birthNs, List<Xattr> labels) {
         List<Origin> origins = new ArrayList<>(origins(heir));
-        origins.removeIf(origin -> origin.isOf(former));
-        origins.add(new Origin(former.facts().inode(), former.facts().birthNs(), labels));
+        origins.removeIf(origin -> origin.sourceInode == sourceInode && origin.birthNs == birthNs);
+        origins.add(new Origin(sourceInode, birthNs, labels));
         byHeir.put(heir, origins);
     }
 

@@ -338,6 +338,7 @@ public final class LocalMirror implements Mirror, TreeSource {
         Map<String, Entry> stored = edits.find(absent);
         Map<String, Entry> wanted = new HashMap<>();
         absent.stream().filter(stored::containsKey).forEach(path -> wanted.put(path, stored.get(path)));
+        wanted.entrySet().removeIf(entry -> DisplacedEntries.isDirectory(entry.getKey(), entry.getValue()));
         return wanted;
     }
 
@@ -457,6 +458,7 @@ public final class LocalMirror implements Mirror, TreeSource {
                 && (!moved.hasDepartures() || afterListing.isPassed(polled, arrivals.since()))) {
             // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
             moved.moveLabels(List.of(""), Map.of(), recent::protect);
+            moved.removeLog(!lacksEntries);
             if (!lacksEntries) {
                 moved.removeKept(this::removeAbsent);
             } else if (moved.keepsAny()) {
@@ -547,12 +549,19 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public boolean displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
+    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
         MovedLabels moved = labels;
         if (writeCause == Hints.NEVER && moved != null && moved.acceptsDepartures()) {
-            return moved.displace(path, stored, storedLabels, how, heir);
+            moved.displace(path, stored, storedLabels, how, heir, true);
+        } else {
+            recent.labelsFor(writeCause).displace(path, stored, storedLabels, how, heir,
+                    !arrived.isEmpty() || recent.isHinted(stored));
         }
-        return recent.labelsFor(writeCause).displace(path, stored, storedLabels, how, heir);
+    }
+
+    @Override
+    public void beforeCommit() {
+        unsettled.forEach(MovedLabels::flush);
     }
 
     @Override

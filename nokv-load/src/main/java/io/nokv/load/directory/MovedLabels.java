@@ -29,14 +29,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries labels across the moves that are not repeated as renames. It collects <em>departures</em>: the labelled entries whose paths are absent in the
  * source, or hold another file. At the end it finds the <em>arrivals</em>, which are the entries with the same {@link FileIdentity}, and moves the labels
- * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, and a comparison also keeps its
- * {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
+ * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, and the other departures are
+ * logged in {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
  */
 final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
@@ -44,8 +45,10 @@ final class MovedLabels implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int FILTER_BITS = 1 << 22;
     private static final Displacement[] DISPLACEMENTS = Displacement.values();
+    private static final FileIdentity[] IDENTITIES = FileIdentity.values();
     private static final Role[] ROLES = Role.values();
 
+    /** The order of the constants is stored in the log. */
     private enum Role {
         ARRIVAL, DEPARTURE,
         /** The departure of a file with the {@link InheritedLabels} of an earlier departure. */
@@ -58,10 +61,11 @@ final class MovedLabels implements AutoCloseable {
      * @param how null for an arrival and for an absent path
      * @param heir the inode that has the labels after a displacement; otherwise the same as {@code inode}
      * @param millis the time of an arrival's creation or last change; for a departure, the earliest such time that an arrival may have
+     * @param storedMillis the time of the entry's last change
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Candidate(byte[] key, Role role, @Nullable Displacement how, long millis, long inode, long heir,
-            FileType type, long ctimeNs, String path, List<Xattr> labels) {
+    private record Candidate(byte[] key, Role role, @Nullable Displacement how, long millis, long storedMillis,
+            long inode, long heir, FileType type, long ctimeNs, String path, List<Xattr> labels) {
         boolean isArrival() {
             return role == Role.ARRIVAL;
         }
@@ -89,6 +93,8 @@ final class MovedLabels implements AutoCloseable {
     private long earliestMillis = Long.MAX_VALUE;
     private @Nullable Boolean canScan;
     private boolean keepsAny;
+    /** Whether some labels are only in the log. */
+    private boolean hasDeleted;
     /** Whether the search for arrivals has started, is complete, and has been turned into changes. */
     private boolean isEnding;
     private boolean hasScanned;
@@ -123,11 +129,56 @@ final class MovedLabels implements AutoCloseable {
     }
 
     private synchronized void resume() {
-        Entry left = displaced.findLeftOver();
-        if (left != null && canScan()) {
-            addBelow(DisplacedEntries.PATH, left);
-            keep(DisplacedEntries.PATH);
+        if (canScan()) {
+            displaced.resume(unsettled.stream().map(open -> open.displaced.id()).collect(Collectors.toSet()),
+                    this::replay);
         }
+    }
+
+    /** Writes a departure to the log. */
+    @SuppressWarnings("EnumOrdinal") // The documentation of the enum fixes its order.
+    private void log(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how, long heir) {
+        // After an interruption the whole tree is searched, so the departure of an event needs a limit too.
+        long millis = startMillis == 0 && how != null ? millisOf(of.version()) : earliestArrival(of, how);
+        FileIdentity identity = FileIdentity.of(of);
+        ByteWriter out = new ByteWriter().u8(identity.ordinal()).u64(of.facts().inode()).u64(of.facts().birthNs());
+        ByteWriter key = keyOf(identity, of, Role.DEPARTURE, path);
+        out.bytes(Arrays.copyOf(key.array(), key.size()));
+        write(candidate(of, Role.DEPARTURE, how, millis, heir, path, labels), out);
+        displaced.add(Arrays.copyOf(out.array(), out.size()));
+        hasDeleted |= how == null || how == Displacement.DELETED;
+    }
+
+    /** Records a departure from the log of an interrupted instance. */
+    private void replay(byte[] record) {
+        ByteReader in = new ByteReader(record);
+        FileIdentity identity = IDENTITIES[in.u8()];
+        long sourceInode = in.u64();
+        long birthNs = in.u64();
+        Candidate logged = decode(in.bytes(), in);
+        long heir = logged.heir;
+        if (heir == 0) {
+            Entry successor = edits.find(List.of(logged.path)).get(logged.path);
+            heir = successor == null ? logged.inode : successor.inode();
+        }
+        add(identity, new ByteWriter().raw(logged.key), new Candidate(logged.key, logged.role, logged.how,
+                logged.millis, logged.storedMillis, logged.inode, heir, logged.type, logged.ctimeNs, logged.path,
+                logged.labels));
+        identities.add(identity);
+        hasDeleted |= logged.how == null || logged.how == Displacement.DELETED;
+        if (identity == FileIdentity.ATTRIBUTES) {
+            earliestMillis = Math.min(earliestMillis, logged.millis);
+        } else {
+            sourceInodes.set(filterBit(sourceInode));
+            if (logged.how == Displacement.INHERITED) {
+                inherited.add(heir, sourceInode, birthNs, logged.labels);
+            }
+        }
+    }
+
+    /** Makes the log durable. Call it before each transaction that may overwrite or delete a displaced entry. */
+    void flush() {
+        displaced.flush();
     }
 
     private static long millisOf(long version) {
@@ -144,11 +195,12 @@ final class MovedLabels implements AutoCloseable {
         int index = 0;
         for (Map.Entry<String, Entry> root : absent.entrySet()) {
             List<Xattr> own = labels.get(index++);
-            if (displaced.contains(root.getKey())) {
+            if (DisplacedEntries.isDirectory(root.getKey(), root.getValue())) {
                 continue;
             }
-            boolean isLabelled = addAbsent(root.getKey(), root.getValue().attributes(), own);
-            isLabelled |= addBelow(root.getKey(), root.getValue());
+            boolean isLabelled = addDeparture(root.getKey(), root.getValue().attributes(), own, null,
+                    root.getValue().inode(), false);
+            isLabelled |= addBelow(root.getKey(), root.getValue(), false);
             if (isLabelled) {
                 keep(root.getKey());
             } else {
@@ -163,28 +215,27 @@ final class MovedLabels implements AutoCloseable {
         kept.add(BytePaths.bytes(path), path.length(), path.length());
     }
 
-    /** Records an entry whose path another file takes; see {@link io.nokv.load.tree.TreeSource#displaces}. */
-    synchronized boolean displace(String path, Entry stored, List<Xattr> labels, Displacement how, long heir) {
+    /**
+     * Records an entry whose path another file takes; see {@link io.nokv.load.tree.TreeSource#displaces}.
+     *
+     * @param mayHaveMoved false if labels that stay at the path need no record in the log
+     */
+    synchronized void displace(String path, Entry stored, List<Xattr> labels, Displacement how, long heir,
+            boolean mayHaveMoved) {
         if (!canScan()) {
-            return false;
+            return;
         }
-        boolean isLabelled = addDeparture(path, stored.attributes(), labels, how,
-                how == Displacement.INHERITED ? heir : stored.inode());
-        if (how != Displacement.DELETED) {
-            return false;
-        }
-        isLabelled |= addBelow(path, stored);
-        // The departures of events are settled within moments.
-        if (!isLabelled || startMillis == 0) {
-            return false;
-        }
-        boolean existed = displaced.exists();
-        try {
-            return displaced.add(stored);
-        } finally {
-            if (!existed && displaced.exists()) {
-                keep(DisplacedEntries.PATH);
-            }
+        if (how == Displacement.DELETED) {
+            addDeparture(path, stored.attributes(), labels, how, stored.inode(), true);
+            addBelow(path, stored, true);
+            flush();
+        } else if (how == Displacement.SEPARATED) {
+            addDeparture(path, stored.attributes(), labels, how, stored.inode(), mayHaveMoved);
+        } else if (heir != 0) {
+            // The departure for a new inode was logged before that was created.
+            addDeparture(path, stored.attributes(), labels, how, heir, mayHaveMoved && heir == stored.inode());
+        } else if (mayHaveMoved) {
+            log(path, stored.attributes(), labels, how, 0);
         }
     }
 
@@ -222,46 +273,54 @@ final class MovedLabels implements AutoCloseable {
     }
 
     /** Records everything below a directory as absent, and returns whether it has a label. */
-    private boolean addBelow(String path, Entry stored) {
+    private boolean addBelow(String path, Entry stored, boolean logs) {
         boolean[] isLabelled = {false};
         if (stored.attributes().isDirectory()) {
             edits.scan(stored.inode(), page -> {
                 List<List<Xattr>> labels = edits.labels(page.stream().map(TreePage.Item::entry).toList());
                 for (int i = 0; i < page.size(); i++) {
-                    isLabelled[0] |= addAbsent(pathOf(path, page.get(i)), page.get(i).entry().attributes(),
-                            labels.get(i));
+                    Attributes of = page.get(i).entry().attributes();
+                    isLabelled[0] |= addDeparture(pathOf(path, page.get(i)), of, labels.get(i), null, of.inode(), logs);
                 }
             });
         }
         return isLabelled[0];
     }
 
-    private boolean addAbsent(String path, Attributes of, List<Xattr> labels) {
-        return addDeparture(path, of, labels, null, of.inode());
+    /** Returns the earliest time at which an arrival of a departing entry may have been stored. */
+    private long earliestArrival(Attributes of, @Nullable Displacement how) {
+        long stored = millisOf(of.version());
+        if (FileIdentity.of(of) == FileIdentity.ATTRIBUTES) {
+            return startMillis == 0 ? stored : Math.min(startMillis, stored);
+        }
+        // A snapshot of the file system has the same identities, and must not take the labels of a file that is saved.
+        return how == null ? 0 : how == Displacement.DELETED ? Math.min(startMillis, stored) : startMillis;
     }
 
     /** Returns whether the entry has labels of its own. One without them matters only as a rival of an unidentified departure. */
     private boolean addDeparture(String path, Attributes of, List<Xattr> stored, @Nullable Displacement how,
-            long heir) {
+            long heir, boolean logs) {
         List<Xattr> labels = new ArrayList<>(stored);
         if (!labels.isEmpty()) {
             unsettled.forEach(instance -> labels.removeAll(instance.takeInherited(path, of, stored, how, heir)));
         }
         FileIdentity identity = FileIdentity.of(of);
         if (identity == FileIdentity.ATTRIBUTES) {
-            long millis = startMillis == 0 ? millisOf(of.version()) : Math.min(startMillis, millisOf(of.version()));
+            long millis = earliestArrival(of, how);
             add(identity, of, Role.DEPARTURE, how, millis, heir, path, labels);
             earliestMillis = labels.isEmpty() ? earliestMillis : Math.min(earliestMillis, millis);
         } else if (!labels.isEmpty()) {
-            // A snapshot of the file system has the same identities, and must not take the labels of a file that is saved.
-            add(identity, of, Role.DEPARTURE, how, how == null ? 0 : startMillis, heir, path, labels);
+            add(identity, of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels);
             sourceInodes.set(filterBit(of.facts().inode()));
             if (how == Displacement.INHERITED) {
-                inherited.add(heir, of, labels);
+                inherited.add(heir, of.facts().inode(), of.facts().birthNs(), labels);
             }
         }
         if (!labels.isEmpty()) {
             identities.add(identity);
+            if (logs) {
+                log(path, of, labels, how, heir);
+            }
         }
         return !labels.isEmpty();
     }
@@ -287,7 +346,7 @@ final class MovedLabels implements AutoCloseable {
     }
 
     private void addArrival(String path, Attributes of) {
-        if (displaced.contains(path)) {
+        if (of.facts().inode() == 0 && (path + "/").startsWith(DisplacedEntries.PATH + "/")) {
             return;
         }
         long changed = millisOf(of.version());
@@ -310,30 +369,51 @@ final class MovedLabels implements AutoCloseable {
         add(identity, of, Role.ARRIVAL, null, millis, of.inode(), path, List.of());
     }
 
-    /** The key of an identified candidate puts arrivals first. That of another ends with the names of its path, the last one first. */
-    @SuppressWarnings("EnumOrdinal") // Only in a temporary file.
     private void add(FileIdentity identity, Attributes of, Role role, @Nullable Displacement how, long millis,
-            long heir,
-            String path, List<Xattr> labels) {
+            long heir, String path, List<Xattr> labels) {
+        add(identity, keyOf(identity, of, role, path), candidate(of, role, how, millis, heir, path, labels));
+    }
+
+    private void add(FileIdentity identity, ByteWriter key, Candidate candidate) {
+        int keyLength = key.size();
+        write(candidate, key);
+        (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(key.array(), keyLength, key.size());
+    }
+
+    /** The key of an identified candidate puts arrivals first. That of another ends with the names of its path, the last one first. */
+    private static ByteWriter keyOf(FileIdentity identity, Attributes of, Role role, String path) {
         ByteWriter out = identity.key(of);
         if (identity == FileIdentity.ATTRIBUTES) {
             List.of(path.split("/", -1)).reversed().forEach(name -> out.raw(BytePaths.bytes(name)).u8(0));
         } else {
             out.u8(role == Role.ARRIVAL ? 0 : 1);
         }
-        int keyLength = out.size();
-        out.u8(role.ordinal()).u8(how == null ? 0 : 1 + how.ordinal()).u64(millis).u64(of.inode()).u64(heir)
-                .u8(of.type().code()).u64(of.ctimeNs()).bytes(BytePaths.bytes(path));
-        LabelChanges.write(labels, out);
-        (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(out.array(), keyLength, out.size());
+        return out;
+    }
+
+    /** Returns a candidate without its key. */
+    private static Candidate candidate(Attributes of, Role role, @Nullable Displacement how, long millis, long heir,
+            String path, List<Xattr> labels) {
+        return new Candidate(new byte[0], role, how, millis, millisOf(of.version()), of.inode(), heir, of.type(),
+                of.ctimeNs(), path, labels);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The documentation of both enums fixes their order.
+    private static void write(Candidate of, ByteWriter out) {
+        out.u8(of.role.ordinal()).u8(of.how == null ? 0 : 1 + of.how.ordinal()).u64(of.millis).u64(of.storedMillis)
+                .u64(of.inode).u64(of.heir).u8(of.type.code()).u64(of.ctimeNs).bytes(BytePaths.bytes(of.path));
+        LabelChanges.write(of.labels, out);
     }
 
     private static Candidate decode(ExternalSorter.Cursor at) {
-        ByteReader in = new ByteReader(at.value());
+        return decode(at.key(), new ByteReader(at.value()));
+    }
+
+    private static Candidate decode(byte[] key, ByteReader in) {
         Role role = ROLES[in.u8()];
         int how = in.u8();
-        return new Candidate(at.key(), role, how == 0 ? null : DISPLACEMENTS[how - 1], in.u64(), in.u64(), in.u64(),
-                FileType.ofCode(in.u8()), in.u64(), BytePaths.of(in.bytes()), LabelChanges.read(in));
+        return new Candidate(key, role, how == 0 ? null : DISPLACEMENTS[how - 1], in.u64(), in.u64(), in.u64(),
+                in.u64(), FileType.ofCode(in.u8()), in.u64(), BytePaths.of(in.bytes()), LabelChanges.read(in));
     }
 
     /** Returns whether an absent entry is kept for its labels. */
@@ -425,7 +505,9 @@ final class MovedLabels implements AutoCloseable {
 
     /** A file that an editor keeps as its backup has not moved. */
     private static boolean hasMovedTo(Candidate departure, Candidate arrival) {
-        return arrival.inode != departure.heir && arrival.millis >= departure.millis
+        // An interrupted run may have stored the new path. A rename sets the ctime, whereas a snapshot keeps it.
+        boolean wasRenamed = arrival.millis >= departure.storedMillis && arrival.ctimeNs > departure.ctimeNs;
+        return arrival.inode != departure.heir && (arrival.millis >= departure.millis || wasRenamed)
                 && (departure.how == null || departure.type != FileType.FILE
                         || !FileIdentity.originalOf(arrival.path).equals(departure.path));
     }
@@ -540,10 +622,14 @@ final class MovedLabels implements AutoCloseable {
         }
     }
 
-    /** Deletes the displaced entries with their labels, to make room in a quota. */
-    synchronized void removeDisplaced() {
-        if (displaced.exists()) {
-            edits.removeKeepingTimes(List.of(DisplacedEntries.PATH));
+    /**
+     * Deletes the log. Call it after {@link #moveLabels}.
+     *
+     * @param isComplete false if arrivals may be missing; a log with the labels of deleted entries then stays for the next comparison
+     */
+    synchronized void removeLog(boolean isComplete) {
+        if (isComplete || !hasDeleted) {
+            displaced.remove();
         }
     }
 

@@ -17,12 +17,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link MovedLabels} of a follower's events. The kernel reports only half of a rename into a directory that is too new to be watched, and a change
  * log may report none. A departure therefore waits until the events up to its discovery are applied. Departures are settled in generations, so that a
- * steady stream of new ones delays none for good. Times are those of {@link Hints#now}. Only {@link #labelsFor} and {@link #protect} are thread-safe.
+ * steady stream of new ones delays none for good. Times are those of {@link Hints#now}. Only {@link #labelsFor}, {@link #isHinted} and {@link #protect} are thread-safe.
  */
 final class RecentMoves implements AutoCloseable {
     private static final int MAX_HINTED_PATHS = 200_000;
@@ -48,6 +49,8 @@ final class RecentMoves implements AutoCloseable {
     private final Set<MovedLabels> unsettled;
     /** The paths that recent hints have named, the oldest first. */
     private final SequencedMap<String, Hinted> hinted = new LinkedHashMap<>();
+    /** The source inodes in {@link #hinted}, without those of editors' backups. It is computed when needed. */
+    private @Nullable Set<Long> possibleArrivals;
     private @Nullable Generation collecting;
     /** The generation of the hints up to {@link #closedAt}. */
     private @Nullable Generation closing;
@@ -65,9 +68,21 @@ final class RecentMoves implements AutoCloseable {
         long now = Hints.now();
         found.forEach(each -> hinted.putLast(each.path(), new Hinted(each.status().inode(), now)));
         hinted.remove("");
+        possibleArrivals = null;
         while (hinted.size() > MAX_HINTED_PATHS) {
             hinted.pollFirstEntry();
         }
+    }
+
+    /** Returns whether a recent hint may have named the new path of a stored entry's file. */
+    synchronized boolean isHinted(Entry stored) {
+        if (possibleArrivals == null) {
+            possibleArrivals = hinted.entrySet().stream()
+                    .filter(hint -> FileIdentity.originalOf(hint.getKey()).isEmpty())
+                    .map(hint -> hint.getValue().sourceInode).collect(Collectors.toSet());
+        }
+        long sourceInode = stored.attributes().facts().inode();
+        return sourceInode == 0 || possibleArrivals.contains(sourceInode);
     }
 
     /** Drops the hinted paths that no departure since {@code needed} can have moved to. */
@@ -150,11 +165,13 @@ final class RecentMoves implements AutoCloseable {
                     comparison.protect(inode, labels);
                 }
             });
+            due.labels.removeLog(true);
             due.labels.removeKept(remove);
             due.labels.close();
             closing = null;
         }
         if (collecting != null && !collecting.labels.hasDepartures()) {
+            collecting.labels.removeLog(true);
             collecting.labels.close();
             collecting = null;
         }

@@ -121,9 +121,11 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
         if (replaced != null && !isDirectory && edits.labels(List.of(moved)).getFirst().isEmpty()) {
             return;
         }
-        if (replaced != null && !edits.vacates(move.to(), replaced)
-                && (isDirectory || replaced.attributes().isDirectory())) {
-            edits.remove(Map.of(move.to(), replaced));
+        if (replaced != null) {
+            edits.vacate(move.to(), replaced);
+            if (isDirectory || replaced.attributes().isDirectory()) {
+                edits.remove(Map.of(move.to(), replaced));
+            }
         }
         long parent = edits.makeDirectories(stored, BytePaths.parent(move.to()));
         if (parent != 0) {

@@ -84,6 +84,10 @@ final class Tally {
         return failed == 0;
     }
 
+    synchronized boolean hasFailed() {
+        return failed > 0;
+    }
+
     synchronized void warn(String message) {
         if (warnings.size() < ImportReport.MAX_WARNINGS) {
             warnings.add(message);

@@ -104,12 +104,13 @@ public final class TreeImport {
                     writer.finish();
                 } catch (NamespaceException e) {
                     if (e.reason() == Reason.QUOTA_EXCEEDED && labels.keepsAny()) {
-                        labels.removeDisplaced();
+                        labels.removeLog(true);
                         return false;
                     }
                     throw e;
                 }
                 labels.moveLabels(List.of(""), Map.of(), null);
+                labels.removeLog(!tally.hasFailed());
                 if (labels.keepsAny() && source.confirmDeletion()) {
                     labels.removeKept(edits::removeKeepingTimes);
                 }

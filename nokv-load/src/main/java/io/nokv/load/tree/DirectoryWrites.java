@@ -125,9 +125,8 @@ final class DirectoryWrites {
         if (replaced != null) {
             Directory parent = requireNonNull(directory.parent);
             context.shared().unlinked(replaced.attributes());
-            if (!context.vacates(parent, directory.path, replaced)) {
-                planner.unlink(parent, replaced.name(), directory.entry);
-            }
+            context.vacate(directory.path, replaced);
+            planner.unlink(parent, replaced.name(), directory.entry);
             if (!context.source().replacesFilesByDirectories()) {
                 context.counters().deleted.increment();
                 context.counters().addDeletion(parent.pathOf(replaced.name()));

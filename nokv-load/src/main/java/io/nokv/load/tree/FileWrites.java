@@ -137,9 +137,8 @@ final class FileWrites implements Runnable {
                 listAndPrune(emptied.seal(true));
             }
         } else if (context.options().delete()) {
-            if (!context.vacates(directory, entry.path, stored)) {
-                removal.remove(directory, stored);
-            }
+            context.vacate(entry.path, stored);
+            removal.remove(directory, stored);
             planner.create(directory, name, entry);
             context.counters().created.increment();
         } else {
@@ -211,9 +210,12 @@ final class FileWrites implements Runnable {
             addLabels(entry, stored.inode());
         }
         context.shared().unlinked(stored);
-        if (!isOtherFile || copiesLabels || !context.vacates(match.directory, entry.path, match.stored)) {
-            planner.unlink(match.directory, match.stored.name(), entry);
+        if (isOtherFile && !copiesLabels) {
+            context.vacate(entry.path, match.stored);
+        } else if (isOtherFile && stored.linkCount() == 1) {
+            context.displace(entry.path, match.stored, xattrs, Displacement.INHERITED, 0);
         }
+        planner.unlink(match.directory, match.stored.name(), entry);
         long inode = planner.create(match.directory, match.stored.name(), entry);
         if (isOtherFile && copiesLabels && stored.linkCount() > 1) {
             // Another name of a hard-linked file does not show that this name has moved, so the copy stays in any case.

@@ -57,13 +57,11 @@ final class LinkWrites {
         // The name gets another inode, even if its file is the same.
         if (stored != null && replacesFile) {
             context.shared().unlinked(stored.attributes());
-            if (!context.vacates(directory, entry.path, stored)) {
-                planner.unlink(directory, name, entry);
-            }
+            context.vacate(entry.path, stored);
+            planner.unlink(directory, name, entry);
         } else if (stored != null && context.options().delete()) {
-            if (!context.vacates(directory, entry.path, stored)) {
-                new Removal(context).remove(directory, stored);
-            }
+            context.vacate(entry.path, stored);
+            new Removal(context).remove(directory, stored);
         } else if (stored != null) {
             context.source().conflict(entry, FileWrites.occupied(entry));
             return;

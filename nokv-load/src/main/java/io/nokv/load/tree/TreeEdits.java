@@ -109,9 +109,9 @@ public final class TreeEdits {
         return labels;
     }
 
-    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that must make room for another. Returns whether its name is free now. */
-    public boolean vacates(String path, Entry stored) {
-        return context.vacates(BytePaths.bytes(path), stored);
+    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that must make room for another. */
+    public void vacate(String path, Entry stored) {
+        context.vacate(BytePaths.bytes(path), stored);
     }
 
     /** Deletes stored entries with everything below them. None may lie below another. */

@@ -48,12 +48,13 @@ public interface TreeSource {
      * Receives a stored entry that has labels, or may have some below it, when another file takes its path. Its own file may have been moved
      * elsewhere. It is called only if the source {@link #keepsLabels}.
      *
-     * @param heir the inode that has the labels afterwards, if they are {@linkplain Displacement#INHERITED inherited}
-     * @return whether the source has moved a {@linkplain Displacement#DELETED deleted} entry to another directory, so that its name is free
+     * @param heir the inode that has the labels afterwards, if they are {@linkplain Displacement#INHERITED inherited}. If that inode is
+     *     new, there is a call with 0 before it is created, and another afterwards.
      */
-    default boolean displaces(String path, Entry stored, List<Xattr> labels, Displacement how, long heir) {
-        return false;
-    }
+    default void displaces(String path, Entry stored, List<Xattr> labels, Displacement how, long heir) {}
+
+    /** Runs before each transaction that writes entries, so that the source can store the entries that {@link #displaces} has received. */
+    default void beforeCommit() {}
 
     /** Returns whether the file system of an entry keeps its inode numbers when it is mounted again. */
     default boolean hasStableInodes(PathEntry entry) {

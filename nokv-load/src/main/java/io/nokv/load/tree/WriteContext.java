@@ -51,7 +51,10 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
 
     /** Creates a planner for one thread. Each of its batches is a transaction. */
     EntryPlanner newPlanner() {
-        return new EntryPlanner(mount, source, new StepBatch(options.batch(), source, this::transact), nowNs);
+        return new EntryPlanner(mount, source, new StepBatch(options.batch(), source, steps -> {
+            source.beforeCommit();
+            return transact(steps);
+        }), nowNs);
     }
 
     /** Commits steps, and retries after temporary errors. Returns no results in a dry run. */
@@ -107,26 +110,16 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         }
     }
 
-    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that must make room for another. Returns whether its name is free now. */
-    boolean vacates(byte[] path, Entry stored) {
+    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that must make room for another. */
+    void vacate(byte[] path, Entry stored) {
         if (!source.keepsLabels()) {
-            return false;
+            return;
         }
         List<Xattr> labels = ImportedXattrs
                 .labels(readXattrs(List.of(stored.inode())).getOrDefault(stored.inode(), List.of()));
-        return (!labels.isEmpty() || stored.attributes().isDirectory())
-                && source.displaces(BytePaths.of(path), stored, labels, Displacement.DELETED, 0);
-    }
-
-    /** Returns the same as {@link #vacates(byte[], Entry)}, and notes the directories whose times the move has changed. */
-    boolean vacates(Directory parent, byte[] path, Entry stored) {
-        boolean isFree = vacates(path, stored);
-        for (Directory above = parent; isFree && above != null; above = above.parent) {
-            if (above.parent == null || above.equals(parent)) {
-                above.changed = true;
-            }
+        if (!labels.isEmpty() || stored.attributes().isDirectory()) {
+            source.displaces(BytePaths.of(path), stored, labels, Displacement.DELETED, 0);
         }
-        return isFree;
     }
 
     /** Returns the stored extended attributes by inode. */

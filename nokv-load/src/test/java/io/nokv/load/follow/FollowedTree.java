@@ -28,6 +28,8 @@ import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,10 +38,12 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A real tree, a namespace in memory, and a follower between them that a test starts and stops. */
 final class FollowedTree implements AutoCloseable {
@@ -54,6 +58,8 @@ final class FollowedTree implements AutoCloseable {
     Hints hints;
     /** Runs before each read of a status, in the reading thread. */
     volatile Runnable beforeEachStatus = () -> {};
+    /** The number of transactions that imports and followers may still commit. Once it is negative, they are interrupted. */
+    final AtomicLong remainingTransactions = new AtomicLong(Long.MAX_VALUE);
     private final Path output;
     private final Map<String, Runnable> beforeStatus = new ConcurrentHashMap<>();
     private Follower follower;
@@ -76,13 +82,28 @@ final class FollowedTree implements AutoCloseable {
 
     ImportReport runImport(boolean deletes) {
         database.clock.passMillis(10);
-        return new TreeImport(namespace, options().withDelete(deletes), LocalFile.temporarySpace(), this::openPosix)
+        return new TreeImport(interruptible(), options().withDelete(deletes), LocalFile.temporarySpace(),
+                this::openPosix)
                 .run();
     }
 
     /** Runs {@code action} once, just before an import or the follower reads the status of an entry with this name. */
     void beforeStatusOf(String name, Runnable action) {
         beforeStatus.put(name, action);
+    }
+
+    private Namespace interruptible() {
+        return (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("transact") && remainingTransactions.decrementAndGet() < 0) {
+                        throw new CancellationException();
+                    }
+                    try {
+                        return method.invoke(namespace, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     private Posix openPosix() {
@@ -114,7 +135,7 @@ final class FollowedTree implements AutoCloseable {
     private void start(Watching watching) {
         database.clock.passMillis(10);
         hints = new Hints();
-        follower = new Follower(namespace, TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
+        follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
                 new Follower.Settings(MOUNT, "/", "file://" + top, watching == Watching.NONE ? "stdin" : "inotify", "f",
                         3_600_000, 600_000, new LoadOptions(true, true, false, 50, 2)),
                 context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(), this::openPosix),

@@ -152,6 +152,37 @@ class LabelRacesTest {
     }
 
     @Test
+    void aLoggedLabelMayBeLargerThanAChunkOfTheLog() {
+        tree.shell("touch f");
+        tree.runImport();
+        String value = "x".repeat(65_536);
+        tree.label("f", value);
+        tree.shell("mv f g; mkdir f");
+        // The first transaction writes the log, and the second replaces the entry.
+        tree.remainingTransactions.set(2);
+        assertThrows(CancellationException.class, tree::runImport);
+        assertEquals(Map.of(), tree.labels());
+        tree.remainingTransactions.set(Long.MAX_VALUE);
+        tree.runImport();
+        assertEquals(Map.of("g", value), tree.labels());
+        assertSameEntries();
+    }
+
+    @Test
+    void anEditorsSaveIsNotLogged() {
+        tree.shell("touch f");
+        tree.follow(Watching.NONE);
+        tree.labelAll("f");
+        tree.shell("mv f f~; echo new > f");
+        tree.remainingTransactions.set(100);
+        hint("f", "f~");
+        tree.catchUp(false);
+        assertEquals(Map.of("f", "f"), tree.labels());
+        // One transaction writes the files, and one their directory.
+        assertEquals(98, tree.remainingTransactions.get());
+    }
+
+    @Test
     void aSourceMayHaveTheNameOfTheDirectoryForDisplacedEntries() {
         tree.shell("mkdir .nokv-displaced; touch .nokv-displaced/own f");
         tree.runImport();
