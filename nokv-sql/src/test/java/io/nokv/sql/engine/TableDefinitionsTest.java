@@ -18,12 +18,14 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.testing.Tier;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of a permanent table's definition beside other sessions, cached plans and historical reads. definitions.iq has the single statements. */
@@ -133,6 +135,7 @@ final class TableDefinitionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aNewConstraintWaitsForWritersAndSeesTheirRows() {
         for (List<String> each : List.of(List.of("CREATE UNIQUE INDEX ON t (v)", "23505"),
                 List.of("ALTER TABLE t ADD CHECK (id = 1)", "23514"))) {
@@ -146,6 +149,7 @@ final class TableDefinitionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aWriterWaitsForANewDefinitionAndObeysIt() {
         run(a, "BEGIN");
         run(a, "CREATE UNIQUE INDEX ON t (v)");
@@ -162,6 +166,7 @@ final class TableDefinitionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theWaitForWritersObeysTheLockTimeout() {
         run(a, "BEGIN");
         run(a, "DELETE FROM t");
