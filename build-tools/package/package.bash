@@ -151,7 +151,8 @@ copy_guide_files() {
 # Copies the manual to the new directory $1. The files that its pages link to keep their places relative to docs, so the links work.
 copy_manual() {
   mkdir "$1"
-  tar -C "$root" -cf - docs README.md SECURITY.md CONTRIBUTING.md LICENSE build-tools/package/debian/nokv.service deploy/helm/nokv/values.yaml \
+  tar -C "$root" -cf - docs README.md SECURITY.md CONTRIBUTING.md LICENSE deploy/helm/nokv/values.yaml \
+    build-tools/package/debian/{nokv,nokv-follow@,nokv-relay@}.service testing/integration/src/test/resources/releases/allowed-differences.txt \
     examples/monitoring examples/src/main/java nokv-proto/src/main/proto spec/README.md testing/allowed-exceptions.md testing/omitted-tests.txt \
     testing/source-checks/exempt-classes.txt | tar -C "$1" --no-same-owner -xf -
 }
