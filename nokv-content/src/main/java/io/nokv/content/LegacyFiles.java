@@ -54,7 +54,7 @@ final class LegacyFiles {
         Found found = find(file, xattrs);
         if (found == null) {
             throw new MissingBytesException(MissingBytesException.Kind.MISSING, file.inode(),
-                    "it has a size but no content references; overwrite it");
+                    "it has a size but no content references; overwrite it, or import its source with --locations");
         }
         return found;
     }

@@ -134,6 +134,9 @@ class StorageCommandsTest {
         }
         assertTrue(CapturedRun.of("mount", "storage", MOUNT, "--data", data.toString()).expect(0).out()
                 .matches("(?s).*location_prefix +s3://e/\ns3_region +r\n"));
+        assertTrue(
+                CapturedRun.of("mount", "set-storage", MOUNT, "--blob-store", store + "-2", "--data", data.toString())
+                        .expect(0).err().contains("files whose bytes are only in " + store + " cannot be read"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceCommand;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.sqlline.ControlCharacters;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +69,11 @@ final class MountStorageCommands {
         @Option(names = "--region", paramLabel = "REGION", description = "The S3 region.")
         private @Nullable String region;
 
+        private final Terminal terminal;
+
         Change(Terminal terminal) {
             super(terminal);
+            this.terminal = terminal;
         }
 
         @Override
@@ -79,13 +83,19 @@ final class MountStorageCommands {
                         "nothing to set; pass --blob-store, --location-prefix, --endpoint or --region");
             }
             MountStorage old = namespace.mount(name).storage();
-            return table(namespace.contents().setStorage(name, new MountStorage(
+            MountStorage now = namespace.contents().setStorage(name, new MountStorage(
                     Objects.requireNonNullElse(blobStore, old.blobStore()),
                     prefixes == null
                             ? old.locationPrefixes()
                             : prefixes.stream().filter(url -> !url.isEmpty()).toList(),
                     Objects.requireNonNullElse(endpoint, old.s3Endpoint()),
-                    Objects.requireNonNullElse(region, old.s3Region()))).storage());
+                    Objects.requireNonNullElse(region, old.s3Region()))).storage();
+            if (!old.blobStore().isEmpty() && !old.blobStore().equals(now.blobStore())) {
+                terminal.err().println("warning: no blobs were moved; files whose bytes are only in "
+                        + ControlCharacters.escape(old.blobStore())
+                        + " cannot be read until you copy them or set that blob store again");
+            }
+            return table(now);
         }
     }
 }
