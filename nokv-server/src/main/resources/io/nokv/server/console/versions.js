@@ -144,6 +144,8 @@ export async function versions(page, query, signal) {
   const below = answer.below.length === 0 ? [] : [belowCard(answer)];
   page.append(...(answer.snapshots.length === 0 && answer.drafts.length === 0 ? [...below, ...cards] : [...cards, ...below]));
   if (held.size > 0) {
+    snapshots.setAttribute('aria-busy', 'true');
     await showHeldBytes(mount, held, signal).catch((error) => snapshots.append(quiet('Cannot compute the space that the snapshots hold: ', name(error.message))));
+    snapshots.removeAttribute('aria-busy');
   }
 }

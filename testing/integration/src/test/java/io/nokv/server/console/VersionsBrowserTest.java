@@ -86,7 +86,8 @@ class VersionsBrowserTest {
     }
 
     private static void begin(String card, String button) throws Exception {
-        browser.click(card + " button", button);
+        // The held bytes of snapshots arrive last, and move the buttons below them.
+        browser.click("body:not(:has([aria-busy])) " + card + " button", button);
         browser.await("dialog[open]", "");
     }
 
@@ -163,7 +164,7 @@ class VersionsBrowserTest {
         confirm("Created the draft");
         resize(draft + "/a", 2);
         root.write("INSERT INTO files (path) VALUES (" + literal(draft + "/" + TEXT) + ")");
-        browser.click("[aria-label=Drafts] a", "Review");
+        browser.click("body:not(:has([aria-busy])) [aria-label=Drafts] a", "Review");
         browser.await(".review-summary", "1 changed, 1 created");
         browser.await("[aria-label=Changes] tr", TEXT + "Created");
         String review = browser.value("location.hash.slice(1)").asText();
