@@ -160,6 +160,9 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     private void chooseThreads(Systems systems, List<Fixture> fixtures, int clients) {
         for (int i = 0; i < fixtures.size(); i++) {
             Target target = systems.targets().get(i);
+            if (!target.allowsVirtualThreads()) {
+                continue;
+            }
             onVirtualThreads.remove(target);
             double platform = run(systems, Workload.STAT_PATH, target, fixtures.get(i), clients, 1, 1).perSecond();
             onVirtualThreads.add(target);

@@ -22,6 +22,11 @@ public interface Target extends AutoCloseable {
         return true;
     }
 
+    /** Returns false if the clients call native code, which would occupy all carriers of virtual threads. */
+    default boolean allowsVirtualThreads() {
+        return true;
+    }
+
     @Override
     void close();
 }

@@ -69,6 +69,11 @@ public final class JuiceFsTarget implements Target {
     }
 
     @Override
+    public boolean allowsVirtualThreads() {
+        return false;
+    }
+
+    @Override
     public boolean supports(Calls calls) {
         return calls == Calls.BY_PATH;
     }
