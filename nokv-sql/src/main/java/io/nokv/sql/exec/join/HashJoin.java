@@ -72,13 +72,16 @@ public final class HashJoin implements StreamingOperator {
     private final int rightFields;
     private final JoinKind kind;
     private final Expr condition;
+    private final boolean leftIsLarger;
 
     /**
      * @param lookup null when the right side has no access by the keys, or these are computed
      * @param condition over left and right fields, besides the keys; null: none
+     * @param leftIsLarger whether the sides have been measured, so that reading the left one ahead would be wasted
      */
     public HashJoin(Operator left, Operator right, Lookup lookup, Keys keys, int leftFields, int rightFields,
-            JoinKind kind, Expr condition) {
+            JoinKind kind, Expr condition, boolean leftIsLarger) {
+        this.leftIsLarger = leftIsLarger;
         this.left = left;
         this.right = right;
         this.lookup = lookup;
@@ -136,7 +139,7 @@ public final class HashJoin implements StreamingOperator {
             try (Cursor cursor = right.open(x)) {
                 for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
                     x.tick();
-                    if (rows++ == x.longScan() && table.isHashed() && kind != JoinKind.FULL) {
+                    if (rows++ == x.longScan() && !leftIsLarger && table.isHashed() && kind != JoinKind.FULL) {
                         readLeftAhead();
                     }
                     if (lookup != null && wanted != null && rows > ROWS_PER_LOOKUP * wanted.size()) {

@@ -281,7 +281,7 @@ final class JoinLowering {
         }
         Choice fromOther = lookup(other, table);
         List<PlanNode> plans = new ArrayList<>(List.of(table.restore.apply(fromTable.node),
-                table.restore.apply(hash(table.alone, other.alone, JoinKind.INNER, keys, null).node)));
+                table.restore.apply(hash(table.alone, other.alone, JoinKind.INNER, keys, null, true).node)));
         if (fromOther != null) {
             plans.add(1, other.restore.apply(fromOther.node));
         }
@@ -548,6 +548,11 @@ final class JoinLowering {
 
     /** @param lookup null: none */
     private Choice hash(PlanNode left, PlanNode right, JoinKind kind, HashKeys keys, HashLookup lookup) {
+        return hash(left, right, kind, keys, lookup, false);
+    }
+
+    private Choice hash(PlanNode left, PlanNode right, JoinKind kind, HashKeys keys, HashLookup lookup,
+            boolean leftIsLarger) {
         List<String> names = new ArrayList<>(left.type().getFieldNames());
         names.addAll(right.type().getFieldNames());
         HashJoin.Keys compiled = keys.compiled();
@@ -557,7 +562,7 @@ final class JoinLowering {
                 checked, kind != JoinKind.FULL && left.ordering().mustBeKept());
         Operator join = new Spilling(
                 new HashJoin(left.operator(), right.operator(), lookup == null ? null : lookup.lookup,
-                        compiled, left.fields(), right.fields(), kind, checked),
+                        compiled, left.fields(), right.fields(), kind, checked, leftIsLarger),
                 external);
         String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + keys.shown(ExprText.of(names))
                 + (lookup == null ? "" : lookup.shown);
