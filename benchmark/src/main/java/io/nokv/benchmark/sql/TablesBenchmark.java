@@ -100,10 +100,10 @@ public final class TablesBenchmark implements Callable<Integer> {
         List<Rate> theirs;
         try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")),
                 directory.resolve("nokv"))) {
-            ours = measure(nokv::connect, false);
+            ours = measure(nokv::connect, false, () -> Quiet.await(() -> nokv.cpuTime().toNanos()));
         }
         try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE)) {
-            theirs = measure(() -> postgres.connect(Map.of()), true);
+            theirs = measure(() -> postgres.connect(Map.of()), true, () -> {});
         }
         System.out.println("| work | NoKV | PostgreSQL | ratio |\n|---|---|---|---|");
         for (int i = 0; i < ours.size(); i++) {
@@ -112,18 +112,24 @@ public final class TablesBenchmark implements Callable<Integer> {
         }
     }
 
-    private List<Rate> measure(Database database, boolean isPostgres)
+    /** @param settle waits for the background work that follows a load or a drop, which corresponds to PostgreSQL's VACUUM */
+    private List<Rate> measure(Database database, boolean isPostgres, Runnable settle)
             throws SQLException, InterruptedException, ExecutionException {
         List<Rate> rates = new ArrayList<>();
         try (Connection connection = database.connect()) {
             createFiles(connection, rows, isPostgres);
             load(connection, rows / 4);
             execute(connection, "DROP TABLE boxes");
+            settle.run();
             rates.addAll(load(connection, rows));
             if (isPostgres) {
                 execute(connection, "VACUUM ANALYZE");
             }
+            settle.run();
             double[] times = new double[JOIN_ROUNDS];
+            for (int i = 0; i < JOIN_ROUNDS; i++) {
+                join(connection, rows);
+            }
             for (int i = 0; i < times.length; i++) {
                 times[i] = join(connection, rows);
             }
