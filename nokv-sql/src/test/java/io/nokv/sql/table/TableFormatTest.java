@@ -111,10 +111,12 @@ final class TableFormatTest {
                 Column.Type.DOUBLE, random -> random.nextBoolean()
                         ? decimal(random)
                         : pick(random, "NaN", "Infinity", "-Infinity", "0", "-0", "1e-300"),
-                Column.Type.TEXT, random -> some(random, "", _ -> pick(random, "a", "A", " ", "\\", "\\x41", "\\x61", "\\x00",
+                Column.Type.TEXT,
+                random -> some(random, "", _ -> pick(random, "a", "A", " ", "\\", "\\x41", "\\x61", "\\x00",
                         "\\xff", "\\xFF", "\\x5c", "x", "é", "\\xc3", "\\xa9", "\uFFFD", "😀")),
                 Column.Type.VARBINARY, random -> "\\x" + some(random, "", _ -> pick(random, "00", "01", "02", "ff")),
-                Column.Type.INTERVAL, random -> pick(random, "0", "1", "-1") + " mons " + pick(random, "0", "30", "-30", "1")
+                Column.Type.INTERVAL,
+                random -> pick(random, "0", "1", "-1") + " mons " + pick(random, "0", "30", "-30", "1")
                         + " days " + pick(random, "0", "24", "-24", "1", "-1") + " hours",
                 Column.Type.INTEGER_ARRAY, random -> random.nextInt(8) == 0
                         ? pick(random, "{{1},{2}}", "{{1,2}}", "[0:1]={1,2}")
