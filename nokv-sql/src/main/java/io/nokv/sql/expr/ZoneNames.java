@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The names of time zones in timestamps and in AT TIME ZONE. As in PostgreSQL, an abbreviation is a fixed offset, so CET has no summer time. */
 public final class ZoneNames {
-    /** Each line is an offset with its abbreviations. Of several meanings, an abbreviation has PostgreSQL's default. */
+    /** Each line is an offset with its abbreviations. An ambiguous abbreviation has PostgreSQL's default meaning. */
     private static final Map<String, ZoneId> ABBREVIATIONS = abbreviations("""
             -10:00 HST
             -09:00 AKST

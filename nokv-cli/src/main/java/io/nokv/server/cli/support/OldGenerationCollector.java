@@ -31,7 +31,7 @@ final class OldGenerationCollector {
         while (runtime.totalMemory() - runtime.freeMemory() < MIN_GARBAGE_BYTES) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        // Of the heap's pools, only that of the old generation supports a threshold.
+        // The old generation is the only heap pool that supports a threshold.
         ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()).findFirst()
                 .ifPresent(OldGenerationCollector::watch);

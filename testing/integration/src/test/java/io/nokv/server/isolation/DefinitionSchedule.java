@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * One random interleaving of sessions that change a table's rows and its definition. Each transaction must read the rows and the definition of its
- * own version. Of two concurrent transactions that write the table, only one may commit if either has changed the definition.
+ * own version. Two concurrent writers of the table cannot both commit if either has changed the definition.
  */
 final class DefinitionSchedule implements Schedules.Interleaving {
     private static final int STEPS = 40;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /** The runner of random {@link Schedule}s on an empty mount. */
 public final class Schedules {
-    /** What the sessions of a schedule do. */
+    /** The kind of work that the sessions of a schedule do. */
     public enum Kind {
         /** They change and lock files. */
         FILES,
