@@ -172,6 +172,8 @@ class JournalRightsTest {
         Replay.run(JournalRightsTest.class, "randomTransactionsShowExactlyTheVisibleStates", entropy -> {
             Random random = new Random(entropy.nextLong());
             for (int step = 0; step < 300; step++) {
+                // The deletion of a tree that has left the trash changes its hard-linked files, which would conflict with the transaction.
+                fs.awaitBackground();
                 long version = fs.namespace().readVersion();
                 Set<Long> before = visible();
                 boolean onlyRenames = step % 2 == 0;

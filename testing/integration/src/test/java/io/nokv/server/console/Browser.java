@@ -30,11 +30,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 
 /** Chromium without a window, driven by its DevTools protocol. For one thread. */
 final class Browser implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
     private static final String LISTENING = "DevTools listening on ";
+    private static final Pattern NAVIGATED = Pattern.compile("target navigated|(?i)execution context");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Process process;
@@ -247,10 +249,22 @@ final class Browser implements AutoCloseable {
                 + "))";
         try {
             Await.until(selector + " with " + part, Duration.ofSeconds(PATIENCE_SECONDS),
-                    () -> value("document.readyState === 'complete' && " + found).asBoolean());
+                    () -> holds("document.readyState === 'complete' && " + found));
         } catch (AssertionError e) {
             throw new AssertionError(
                     e.getMessage() + " in\n" + value("document.body.innerText").asText() + "\n" + complaints, e);
+        }
+    }
+
+    /** Evaluates a condition. It is false if the page is replaced meanwhile. */
+    private boolean holds(String condition) throws Exception {
+        try {
+            return value(condition).asBoolean();
+        } catch (IOException e) {
+            if (!NAVIGATED.matcher(e.getMessage()).find()) {
+                throw e;
+            }
+            return false;
         }
     }
 

@@ -63,8 +63,10 @@ class SignInBrowserTest {
     private static void signOut() throws Exception {
         String secret = browser.value("localStorage.getItem('nokv.secret')").asText();
         assertEquals(200, statusWith(secret));
+        // A request in flight can be rejected and show the form before the page is reloaded.
+        browser.value("document.body.classList.add('old')");
         browser.click("#sign-out:not([hidden])", "Sign out");
-        browser.await(".sign-in", "Sign in");
+        browser.await("body:not(.old) .sign-in", "Sign in");
         assertEquals(401, statusWith(secret));
         assertEquals(401, browser.value("fetch('api/browse').then((response) => response.status)").asInt());
         assertEquals("[{},{}]", browser.value("JSON.stringify([localStorage, sessionStorage])").asText());
