@@ -12,9 +12,11 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.ImportedXattrs;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,18 +24,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write-ahead log of the labelled entries whose paths other files take. It is stored in the namespace until their labels have moved, so an
- * interruption loses none. Each chunk of a log is an extended attribute of an empty directory {@code .nokv-displaced/LOG.NUMBER}. A log without its
- * first chunk is obsolete. Thread-safe: the logs of a tree share their directory, so they all lock the tree's {@link TreeEdits}.
+ * interruption loses none. Each chunk of a log is an extended attribute of an empty directory {@code .nokv-displaced/LOG.NUMBER}. If a quota or the
+ * source's own entry of that name prevents this, the chunks that must not be lost are attributes of the top directory. A log without its first chunk is
+ * obsolete. Thread-safe: the logs of a tree share their directory, so they all lock the tree's {@link TreeEdits}.
  */
 final class DisplacedEntries {
     static final String PATH = ".nokv-displaced";
 
     private static final XattrName CHUNK = XattrName.of("nokv.displaced");
+    private static final Pattern CHUNK_NAME = Pattern.compile("[-0-9a-f]{36}\\.\\d{10}");
     private static final int CHUNK_BYTES = 60_000;
     private static final int REMOVALS_PER_TRANSACTION = 500;
     /** The first byte of a chunk says whether it ends with a whole record. */
@@ -44,7 +49,10 @@ final class DisplacedEntries {
     private final String id = UUID.randomUUID().toString();
     /** The names of this log's chunks, and of those that it has taken over, in their order. */
     private final List<String> names = new ArrayList<>();
-    private ByteWriter pending = new ByteWriter();
+    /** Those of the names whose chunks are attributes of the top directory. */
+    private final Set<String> onTop = new HashSet<>();
+    private ByteWriter optional = new ByteWriter();
+    private ByteWriter required = new ByteWriter();
     private int chunks;
     private boolean usesDirectory;
 
@@ -71,10 +79,20 @@ final class DisplacedEntries {
         Map<String, Long> left = new TreeMap<>();
         synchronized (edits) {
             usesDirectory = findDirectory() != null;
-            if (usesDirectory) {
-                edits.list(List.of(PATH), (_, chunk) -> left.put(BytePaths.of(chunk.name().bytes()), chunk.inode()));
+            // An interrupted comparison may have taken the directory over for the source's entry of that name.
+            edits.list(List.of(PATH), (_, chunk) -> {
+                if (chunk.attributes().facts().inode() == 0) {
+                    left.put(BytePaths.of(chunk.name().bytes()), chunk.inode());
+                }
+            });
+            for (Xattr xattr : edits.xattrsOf(top())) {
+                if (xattr.name().escaped().startsWith(ImportedXattrs.LOG_PREFIX)) {
+                    String name = xattr.name().escaped().substring(ImportedXattrs.LOG_PREFIX.length());
+                    left.put(name, top());
+                    onTop.add(name);
+                }
             }
-            left.keySet().removeIf(name -> !name.matches("[-0-9a-f]{36}\\.\\d{10}") || open.contains(logOf(name)));
+            left.keySet().removeIf(name -> !CHUNK_NAME.matcher(name).matches() || open.contains(logOf(name)));
             names.addAll(left.keySet());
         }
         ByteWriter records = new ByteWriter();
@@ -82,8 +100,9 @@ final class DisplacedEntries {
             if (!left.containsKey(nameOf(logOf(chunk.getKey()), 0))) {
                 continue;
             }
-            for (Xattr xattr : edits.labelsOf(List.of(chunk.getValue())).getOrDefault(chunk.getValue(), List.of())) {
-                if (xattr.name().equals(CHUNK)) {
+            XattrName attribute = onTop.contains(chunk.getKey()) ? attributeOfTop(chunk.getKey()) : CHUNK;
+            for (Xattr xattr : edits.xattrsOf(chunk.getValue())) {
+                if (xattr.name().equals(attribute)) {
                     byte[] value = xattr.value();
                     records.raw(Arrays.copyOfRange(value, 1, value.length));
                     if (value[0] == COMPLETE) {
@@ -98,6 +117,10 @@ final class DisplacedEntries {
         }
     }
 
+    private static XattrName attributeOfTop(String name) {
+        return XattrName.of(ImportedXattrs.LOG_PREFIX + name);
+    }
+
     private static String nameOf(String log, int number) {
         return String.format(Locale.ROOT, "%s.%010d", log, number);
     }
@@ -106,55 +129,94 @@ final class DisplacedEntries {
         return name.substring(0, name.indexOf('.'));
     }
 
-    /** Adds a record, which is durable after the next {@link #flush}. */
+    /** Adds the record of an entry whose labels stay at its path. It is stored by the next {@link #flush}. */
     void add(byte[] record) {
         synchronized (edits) {
-            pending.bytes(record);
-            if (pending.size() >= CHUNK_BYTES) {
+            optional.bytes(record);
+            if (optional.size() >= CHUNK_BYTES) {
                 flush();
             }
         }
     }
 
-    /** Stores the added records in one transaction. It drops them if the source has taken the directory's name, or if a quota has no room. */
+    /** Stores the records of {@link #add}, or drops them if the directory has no room. An interruption then leaves their labels at their paths. */
     void flush() {
         synchronized (edits) {
-            if (pending.size() == 0) {
-                return;
+            if (optional.size() > 0) {
+                tryWriteToDirectory(optional);
+                optional = new ByteWriter();
             }
-            Entry directory = edits.find(List.of(PATH)).get(PATH);
-            try {
-                if (directory == null || isDirectory(PATH, directory)) {
-                    write(directory);
-                }
-            } catch (NamespaceException e) {
-                // A replacement needs no room in a quota, and may be the change that makes some.
-                if (e.reason() != Reason.QUOTA_EXCEEDED) {
-                    throw e;
-                }
-            }
-            pending = new ByteWriter();
         }
     }
 
-    private void write(@Nullable Entry directory) {
+    /** Adds the record of an entry that is about to be deleted. It fails as {@link #flushRequired}, which must follow. */
+    void addRequired(byte[] record) {
+        synchronized (edits) {
+            required.bytes(record);
+            if (required.size() >= CHUNK_BYTES) {
+                flushRequired();
+            }
+        }
+    }
+
+    /**
+     * Stores all added records. After a failure, the caller must keep the entries of the required ones.
+     *
+     * @throws NamespaceException TOO_LARGE if they have no room
+     */
+    void flushRequired() {
+        synchronized (edits) {
+            ByteWriter records = required;
+            required = new ByteWriter();
+            flush();
+            if (records.size() > 0 && !tryWriteToDirectory(records)) {
+                writeToTop(records);
+            }
+        }
+    }
+
+    private boolean tryWriteToDirectory(ByteWriter records) {
+        Entry directory = edits.find(List.of(PATH)).get(PATH);
+        if (directory != null && !isDirectory(PATH, directory)) {
+            return false;
+        }
+        try {
+            write(records, directory);
+            return true;
+        } catch (NamespaceException e) {
+            // A replacement needs no room in a quota, and may be the change that makes some.
+            if (e.reason() != Reason.QUOTA_EXCEEDED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns records as the next chunks, by name. */
+    private Map<String, byte[]> chunksOf(ByteWriter records) {
+        Map<String, byte[]> values = new TreeMap<>();
+        for (int from = 0; from < records.size(); from += CHUNK_BYTES) {
+            int to = Math.min(records.size(), from + CHUNK_BYTES);
+            values.put(nameOf(id, chunks + values.size()), new ByteWriter()
+                    .u8(to == records.size() ? COMPLETE : CONTINUED).raw(Arrays.copyOfRange(records.array(), from, to))
+                    .toBytes());
+        }
+        return values;
+    }
+
+    private void write(ByteWriter records, @Nullable Entry directory) {
         List<Mutation> steps = new ArrayList<>();
         if (directory == null) {
             steps.add(new Mutation.Create(edits.mount(), top(), FileName.of(PATH), NewInode.directory(0700)));
             steps.add(timesOfTop());
         }
         long parent = directory == null ? Mutation.resultOf(0) : directory.inode();
-        List<String> created = new ArrayList<>();
-        for (int from = 0; from < pending.size(); from += CHUNK_BYTES) {
-            int to = Math.min(pending.size(), from + CHUNK_BYTES);
-            ByteWriter value = new ByteWriter().u8(to == pending.size() ? COMPLETE : CONTINUED)
-                    .raw(Arrays.copyOfRange(pending.array(), from, to));
-            created.add(nameOf(id, chunks + created.size()));
-            steps.add(new Mutation.Create(edits.mount(), parent, FileName.of(created.getLast()),
-                    NewInode.directory(0700)));
-            steps.add(new Mutation.SetXattr(edits.mount(), Mutation.resultOf(steps.size() - 1), CHUNK,
-                    Arrays.copyOf(value.array(), value.size()), Mutation.XattrMode.ANY));
-        }
+        Map<String, byte[]> created = chunksOf(records);
+        created.forEach((name, value) -> {
+            steps.add(new Mutation.Create(edits.mount(), parent, FileName.of(name), NewInode.directory(0700)));
+            steps.add(new Mutation.SetXattr(edits.mount(), Mutation.resultOf(steps.size() - 1), CHUNK, value,
+                    Mutation.XattrMode.ANY));
+        });
         try {
             edits.commit(steps);
         } catch (NamespaceException e) {
@@ -163,12 +225,33 @@ final class DisplacedEntries {
                 throw e;
             }
             names.add(nameOf(id, chunks++));
-            write(directory);
+            write(records, directory);
             return;
         }
         usesDirectory = true;
         chunks += created.size();
-        names.addAll(created);
+        names.addAll(created.keySet());
+    }
+
+    private void writeToTop(ByteWriter records) {
+        Map<String, byte[]> created = chunksOf(records);
+        List<Mutation> steps = new ArrayList<>();
+        created.forEach((name, value) -> steps
+                .add(new Mutation.SetXattr(edits.mount(), top(), attributeOfTop(name), value, Mutation.XattrMode.ANY)));
+        steps.add(timesOfTop());
+        try {
+            edits.commit(steps);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.TOO_LARGE) {
+                throw e;
+            }
+            throw new NamespaceException(Reason.TOO_LARGE, "cannot replace a labelled entry, because the recovery log"
+                    + " has no room for its labels; raise the full quota, or remove the source's own " + PATH
+                    + " from the source and from the mount", e);
+        }
+        chunks += created.size();
+        names.addAll(created.keySet());
+        onTop.addAll(created.keySet());
     }
 
     private long top() {
@@ -186,14 +269,22 @@ final class DisplacedEntries {
     void remove() {
         synchronized (edits) {
             Entry directory = usesDirectory ? findDirectory() : null;
-            if (directory == null) {
-                return;
+            for (List<String> some : names.stream().gather(Gatherers.windowFixed(REMOVALS_PER_TRANSACTION)).toList()) {
+                List<Mutation> steps = new ArrayList<>();
+                for (String name : some) {
+                    if (onTop.contains(name)) {
+                        steps.add(new Mutation.RemoveXattr(edits.mount(), top(), attributeOfTop(name)));
+                    } else if (directory != null) {
+                        steps.add(new Mutation.RemoveDir(edits.mount(), directory.inode(), FileName.of(name)));
+                    }
+                }
+                if (!onTop.isEmpty()) {
+                    steps.add(timesOfTop());
+                }
+                edits.commitWhatExists(steps);
             }
-            names.stream()
-                    .<Mutation>map(name -> new Mutation.RemoveDir(edits.mount(), directory.inode(), FileName.of(name)))
-                    .gather(Gatherers.windowFixed(REMOVALS_PER_TRANSACTION)).forEach(edits::commitWhatExists);
             names.clear();
-            if (edits.isEmpty(directory.inode())) {
+            if (directory != null && edits.isEmpty(directory.inode())) {
                 edits.commit(List.of(new Mutation.RemoveDir(edits.mount(), top(), directory.name()), timesOfTop()));
             }
         }

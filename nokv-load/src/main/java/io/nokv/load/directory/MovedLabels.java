@@ -145,8 +145,12 @@ final class MovedLabels implements AutoCloseable {
         ByteWriter key = keyOf(identity, of, Role.DEPARTURE, path);
         out.bytes(Arrays.copyOf(key.array(), key.size()));
         write(candidate(of, Role.DEPARTURE, how, millis, heir, path, labels), out);
-        displaced.add(Arrays.copyOf(out.array(), out.size()));
-        hasDeleted |= how == null || how == Displacement.DELETED;
+        if (how == null || how == Displacement.DELETED) {
+            hasDeleted = true;
+            displaced.addRequired(out.toBytes());
+        } else {
+            displaced.add(out.toBytes());
+        }
     }
 
     /** Records a departure from the log of an interrupted instance. */
@@ -228,7 +232,7 @@ final class MovedLabels implements AutoCloseable {
         if (how == Displacement.DELETED) {
             addDeparture(path, stored.attributes(), labels, how, stored.inode(), true);
             addBelow(path, stored, true);
-            flush();
+            displaced.flushRequired();
         } else if (how == Displacement.SEPARATED) {
             addDeparture(path, stored.attributes(), labels, how, stored.inode(), mayHaveMoved);
         } else if (heir != 0) {

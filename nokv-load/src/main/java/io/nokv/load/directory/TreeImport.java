@@ -104,6 +104,7 @@ public final class TreeImport {
                     writer.finish();
                 } catch (NamespaceException e) {
                     if (e.reason() == Reason.QUOTA_EXCEEDED && labels.keepsAny()) {
+                        labels.moveLabels(List.of(""), Map.of(), null);
                         labels.removeLog(true);
                         return false;
                     }

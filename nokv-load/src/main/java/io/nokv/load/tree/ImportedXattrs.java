@@ -13,6 +13,8 @@ import java.util.List;
  */
 public final class ImportedXattrs {
     public static final XattrName LIST = XattrName.of("nokv.imported");
+    /** Starts the names of the attributes that hold an import's recovery log. They have the labels of other files, so only uid 0 may read them. */
+    public static final String LOG_PREFIX = "trusted.nokv.displaced.";
 
     private ImportedXattrs() {}
 
@@ -35,7 +37,8 @@ public final class ImportedXattrs {
     public static List<Xattr> labels(List<Xattr> stored) {
         List<String> imported = stored.stream().filter(xattr -> xattr.name().equals(LIST))
                 .flatMap(list -> List.of(new String(list.value(), UTF_8).split("\n", -1)).stream()).toList();
-        return stored.stream().filter(xattr -> !xattr.name().equals(LIST) && !imported.contains(line(xattr.name())))
+        return stored.stream().filter(xattr -> !xattr.name().equals(LIST) && !imported.contains(line(xattr.name()))
+                && !xattr.name().escaped().startsWith(LOG_PREFIX))
                 .toList();
     }
 }

@@ -102,6 +102,11 @@ public final class TreeEdits {
         return inodes.isEmpty() ? List.of() : context.namespace().batchGetAttr(mount(), inodes, 0);
     }
 
+    /** Returns all extended attributes of an inode. */
+    public List<Xattr> xattrsOf(long inode) {
+        return context.readXattrs(List.of(inode)).getOrDefault(inode, List.of());
+    }
+
     /** Returns the labels by inode. */
     public Map<Long, List<Xattr>> labelsOf(List<Long> inodes) {
         Map<Long, List<Xattr>> labels = context.readXattrs(inodes);

@@ -132,7 +132,7 @@ final class FollowedTree implements AutoCloseable {
         follower = null;
     }
 
-    private void start(Watching watching) {
+    void start(Watching watching) {
         database.clock.passMillis(10);
         hints = new Hints();
         follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),

@@ -1,9 +1,11 @@
 package io.nokv.load.follow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.testing.Tier;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,9 +54,60 @@ class InterruptedLabelsTest {
                 Map.of("a", "z"));
     }
 
-    /** @param expected the labels in the end; each is the path that it was set on */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFullQuotaHasNoRoomForTheDirectoryOfTheLog(boolean follows) throws IOException {
+        interruptEverywhere(follows, "touch f g", "mv f g; ln -s target f", List.of("f", "g"), Map.of("g", "f"),
+                InterruptedLabelsTest::fillQuota);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSourceHasTheNameOfTheDirectoryOfTheLog(boolean follows) throws IOException {
+        interruptEverywhere(follows, "touch .nokv-displaced f", "mv f g; mkdir f", List.of("f", "g"), Map.of("g", "f"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEntryWhoseLabelsCannotBeLoggedIsKept(boolean follows) throws IOException {
+        try (FollowedTree tree = new FollowedTree(directory)) {
+            tree.shell("mkdir d; touch .nokv-displaced other d/{1..20}");
+            tree.runImport();
+            IntStream.rangeClosed(1, 20).forEach(i -> tree.label("d/" + i, "x".repeat(60_000)));
+            tree.shell("mv d z; touch d; echo 1 > other");
+            String error;
+            if (follows) {
+                tree.start(Watching.NONE);
+                error = tree.obstacle(true);
+                tree.stop();
+                assertEquals(2, tree.stat("other").size());
+            } else {
+                error = assertThrows(NamespaceException.class, tree::runImport).getMessage();
+            }
+            assertTrue(error.contains("the recovery log has no room"), error);
+            assertEquals(20, tree.labels().keySet().stream().filter(path -> path.startsWith("d/")).count());
+
+            tree.shell("rm .nokv-displaced");
+            tree.database.unlink(FollowedTree.ROOT, ".nokv-displaced");
+            compare(tree, follows);
+            assertEquals(IntStream.rangeClosed(1, 20).mapToObj(i -> "z/" + i).sorted().toList(),
+                    List.copyOf(tree.labels().keySet()));
+        }
+    }
+
+    private static void fillQuota(FollowedTree tree) {
+        tree.namespace.setQuota(FollowedTree.MOUNT, FollowedTree.ROOT, 0,
+                tree.namespace.quota(FollowedTree.MOUNT, FollowedTree.ROOT).usedInodes());
+    }
+
     private void interruptEverywhere(boolean follows, String setUp, String change, List<String> hinted,
             Map<String, String> expected) throws IOException {
+        interruptEverywhere(follows, setUp, change, hinted, expected, _ -> {});
+    }
+
+    /** @param expected the labels in the end; each is the path that it was set on */
+    private void interruptEverywhere(boolean follows, String setUp, String change, List<String> hinted,
+            Map<String, String> expected, Consumer<FollowedTree> beforeChange) throws IOException {
         boolean isInterrupted = true;
         for (int commits = 0; isInterrupted; commits++) {
             try (FollowedTree tree = new FollowedTree(Files.createDirectory(directory.resolve("run" + commits)))) {
@@ -60,6 +115,7 @@ class InterruptedLabelsTest {
                         "the file system has no birth times");
                 compare(tree, follows);
                 tree.labelAll(expected.values().toArray(String[]::new));
+                beforeChange.accept(tree);
                 tree.shell(change);
                 tree.remainingTransactions.set(commits);
                 isInterrupted = !applies(tree, follows, hinted);
@@ -74,7 +130,9 @@ class InterruptedLabelsTest {
                     assertEquals(tree.shell("find . -mindepth 1 -printf '%P\\n'").lines().sorted().toList(),
                             List.copyOf(tree.items().keySet()), when);
                 }
-                assertTrue(!tree.items().containsKey(".nokv-displaced"), when);
+                assertEquals(Files.exists(tree.top.resolve(".nokv-displaced")),
+                        tree.items().containsKey(".nokv-displaced"), when);
+                assertEquals(List.of(), tree.namespace.listXattrs(FollowedTree.MOUNT, FollowedTree.ROOT, 0), when);
                 assertEquals(tree.shell("stat -c %.9Y . | tr -d .").strip(), Long.toString(tree.stat("").mtimeNs()),
                         when);
                 tree.stop();
