@@ -3,6 +3,7 @@ package io.nokv.benchmark.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ProcessCounters;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +34,10 @@ import picocli.CommandLine.Option;
 public final class LargeTreeBenchmark implements Callable<Integer> {
     private static final String MOUNT = "default";
     private static final int PAGE = 100;
+    private static final int SHOWN_THREADS = 5;
     private static final List<String> WORKLOADS = List.of("lookup", "listing", "create");
 
-    private record Rate(double perSecond, double cpuMicros) {}
+    private record Rate(double perSecond, double cpuMicros, double calls, ProcessCounters counters) {}
 
     /** @param rates in the order of {@link #WORKLOADS} */
     private record Result(long entries, double loadSeconds, long loadHeapBytes, long bytes, List<Rate> rates,
@@ -129,6 +132,7 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
     private Rate run(IntConsumer workload, AtomicInteger next, int duration, ServerProcess server) {
         int first = next.get();
         Duration cpu = server.cpuTime();
+        ProcessCounters before = ProcessCounters.of(server.handle());
         long start = System.nanoTime();
         CompletableFuture.allOf(IntStream.range(0, clients).mapToObj(_ -> CompletableFuture.runAsync(() -> {
             while (System.nanoTime() - start < duration * 1_000_000_000L) {
@@ -136,7 +140,8 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
             }
         }, Thread.ofPlatform().daemon()::start)).toArray(CompletableFuture<?>[]::new)).join();
         double calls = next.get() - first;
-        return new Rate(1e9 * calls / (System.nanoTime() - start), server.cpuTime().minus(cpu).toNanos() / 1e3 / calls);
+        return new Rate(1e9 * calls / (System.nanoTime() - start), server.cpuTime().minus(cpu).toNanos() / 1e3 / calls,
+                calls, ProcessCounters.of(server.handle()).since(before));
     }
 
     private static void print(List<Result> results) {
@@ -152,6 +157,26 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
             row("Calls/s, " + WORKLOADS.get(i), "%,.0f", results, result -> result.rates.get(workload).perSecond);
             row("Server CPU µs, " + WORKLOADS.get(i), "%,.0f", results, result -> result.rates.get(workload).cpuMicros);
         }
+        System.out.printf(
+                "%n| Per call | Read system calls | KiB from the disk | Major page faults | CPU µs of the busiest threads |%n|---|---|---|---|---|%n");
+        for (Result result : results) {
+            for (int i = 0; i < WORKLOADS.size(); i++) {
+                printCounters(WORKLOADS.get(i), result.entries, result.rates.get(i));
+            }
+        }
+    }
+
+    private static void printCounters(String workload, long size, Rate rate) {
+        ProcessCounters used = rate.counters;
+        String threads = used.threadNanos().entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(SHOWN_THREADS)
+                .map(thread -> String.format(Locale.ROOT, "%s %.0f", thread.getKey(),
+                        thread.getValue() / 1e3 / rate.calls))
+                .collect(Collectors.joining(", "));
+        System.out.printf(Locale.ROOT, "| %s, %,d entries | %.2f | %.1f | %.3f | %s |%n", workload, size,
+                used.readCalls() / rate.calls, used.diskBytes() / 1024.0 / rate.calls, used.majorFaults() / rate.calls,
+                threads);
     }
 
     private static void row(String name, String format, List<Result> results, ToDoubleFunction<Result> value) {
