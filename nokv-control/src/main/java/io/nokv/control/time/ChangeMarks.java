@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * For each {@linkplain Topics topic}, an upper bound on the version of its last change. Caches stay valid while their topic's mark does not move.
@@ -18,6 +19,7 @@ public final class ChangeMarks {
     private final AtomicIntegerArray marked = new AtomicIntegerArray(SLOTS);
     private final Map<Long, Timestamp> marks = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong newestMark = new AtomicLong();
     private volatile Timestamp floor;
 
     /** Creates marks by which every topic may have changed up to {@code floor}. */
@@ -26,6 +28,9 @@ public final class ChangeMarks {
     }
 
     public Timestamp last(long topic) {
+        if (topic == Topics.ANY) {
+            return new Timestamp(Math.max(newestMark.get(), floor.value()));
+        }
         return marked.get(slot(topic)) == 0 ? floor : Timestamp.max(marks.getOrDefault(topic, Timestamp.ZERO), floor);
     }
 
@@ -34,6 +39,7 @@ public final class ChangeMarks {
     }
 
     private void mark(long topic, Timestamp version) {
+        newestMark.accumulateAndGet(version.value(), Math::max);
         marked.set(slot(topic), 1);
         marks.merge(topic, version, Timestamp::max);
     }

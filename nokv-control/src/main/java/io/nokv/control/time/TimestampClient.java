@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * yet, so its timestamp is above every one that was issued before its call. Thread-safe.
  */
 public final class TimestampClient {
-    /** Start timestamps that come with each answer, besides one for each reader. */
+    /** Start timestamps that come with each answer, besides one for each reader and each commit. */
     private static final int SPARE = 32;
     private static final long ATTEMPT_NANOS = 1_000_000_000L;
     private static final long LOOK_NANOS = 500_000_000L;
@@ -49,6 +49,9 @@ public final class TimestampClient {
     private boolean sending;
     private long nextSpare = 1;
     private long lastSpare;
+    /** An upper bound of the commit timestamps that callers have received, and the monotonic time of its request. */
+    private Timestamp delivered = Timestamp.ZERO;
+    private long deliveredNanos;
 
     /** @param local the service while this node leads the root, else null */
     public TimestampClient(Router router, Ports ports, Supplier<@Nullable TimestampService> local) {
@@ -135,6 +138,24 @@ public final class TimestampClient {
         return version;
     }
 
+    /**
+     * Returns a version that includes every commit whose timestamp this node has requested, without a request to the root. Returns null if that
+     * version is older than {@code maxAgeNanos}, or if it would save no request.
+     */
+    public @Nullable Timestamp lastKnown(long maxAgeNanos) {
+        if (local.get() != null) {
+            return null;
+        }
+        long nowNanos = ports.clock().monotonicNanos();
+        guard.lock();
+        try {
+            boolean hasStart = nextSpare <= lastSpare && nextSpare > delivered.value();
+            return hasStart && nowNanos - deliveredNanos <= maxAgeNanos ? delivered : null;
+        } finally {
+            guard.unlock();
+        }
+    }
+
     /** Learns the newest marks, without making the root write anything. */
     public void poll(Patience patience) {
         await(List.of(), false, patience);
@@ -178,7 +199,7 @@ public final class TimestampClient {
             return false;
         }
         try {
-            deliver(List.of(waiter), answer(service, request(List.of(waiter))));
+            deliver(List.of(waiter), ports.clock().monotonicNanos(), answer(service, request(List.of(waiter))));
         } catch (NokvException e) {
             if (!Router.isTransient(e)) {
                 throw e;
@@ -206,7 +227,7 @@ public final class TimestampClient {
         for (List<Waiter> batch = take(List.of()); !batch.isEmpty(); batch = take(batch)) {
             Patience patience = new Patience(ports, () -> false, ATTEMPT_NANOS);
             try {
-                deliver(batch, root.call(Bytes.EMPTY, request(batch), patience));
+                deliver(batch, ports.clock().monotonicNanos(), root.call(Bytes.EMPTY, request(batch), patience));
                 if (!batch.stream().allMatch(waiter -> waiter.result.isDone())) {
                     patience.pause();
                 }
@@ -236,9 +257,11 @@ public final class TimestampClient {
     private Request request(List<Waiter> batch) {
         boolean present = false;
         int plain = 0;
+        int spare = SPARE;
         List<Stamp.Request> announcing = new ArrayList<>(0);
         for (Waiter waiter : batch) {
             present |= waiter.present;
+            spare += Math.max(1, waiter.commits.size());
             for (Stamp.Request commit : waiter.commits) {
                 if (commit.topics().announced().isEmpty()) {
                     plain += commit.places();
@@ -247,10 +270,10 @@ public final class TimestampClient {
                 }
             }
         }
-        return new Request(latest, present, present ? SPARE + batch.size() : 0, plain, announcing);
+        return new Request(latest, present, present ? spare : 0, plain, announcing);
     }
 
-    private void deliver(List<Waiter> batch, Answer answer) {
+    private void deliver(List<Waiter> batch, long requestedNanos, Answer answer) {
         requests.increment();
         marks.learn(answer.floor(), answer.marks());
         guard.lock();
@@ -260,6 +283,9 @@ public final class TimestampClient {
             if (answer.spare().last() > lastSpare) {
                 lastSpare = answer.spare().last();
                 nextSpare = lastSpare - answer.spare().count() + 1;
+                // A root of an earlier release issues the start timestamps before those of the commits.
+                delivered = lastSpare == answer.through().value() ? new Timestamp(nextSpare - 1) : answer.through();
+                deliveredNanos = requestedNanos;
             }
         } finally {
             guard.unlock();

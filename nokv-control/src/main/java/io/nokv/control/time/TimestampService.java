@@ -120,9 +120,10 @@ public final class TimestampService {
                 return null;
             }
             issued = last == null ? Timestamp.max(issued, version) : last;
-            lastCommit = needed == 0 ? lastCommit : issued;
-            long next = issued.value() - needed;
-            Run spare = last == null ? Run.NONE : new Run(next, request.spare());
+            // The start timestamps come last, so that they are above a read version that includes these commits.
+            long next = issued.value() - count;
+            lastCommit = needed == 0 ? lastCommit : new Timestamp(next + needed);
+            Run spare = last == null ? Run.NONE : new Run(issued.value(), request.spare());
             Run plain = needed == 0 ? Run.NONE : new Run(next + request.plain(), request.plain());
             List<Stamp> stamps = needed == 0 ? List.of() : announce(request.announcing(), plain.last());
             return new Answer(version, spare, plain, stamps, refusal, issued, floor, marksAfter(request.known()),

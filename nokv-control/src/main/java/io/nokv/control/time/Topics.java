@@ -15,6 +15,8 @@ import java.util.TreeMap;
  */
 public record Topics(List<Long> announced, Map<Long, Timestamp> required) {
     public static final Topics NONE = new Topics(List.of(), Map.of());
+    /** A required topic that stands for all topics. A node before format 5 would take it for one that never changes. */
+    public static final long ANY = Long.MIN_VALUE;
 
     public void write(ByteWriter out) {
         out.varint(announced.size());

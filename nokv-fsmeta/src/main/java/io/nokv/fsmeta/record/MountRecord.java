@@ -26,10 +26,11 @@ import java.util.stream.Stream;
  * @param indexes which every change of an attribute keeps in step; programs that do not know them refuse the mount
  * @param authorities by directory, which every change is checked against; programs that do not know them refuse the mount
  * @param purged whether the entries of this retired mount are to go
+ * @param retiredIndexes no new index takes a number up to this one, because a delayed request may still erase its range
  */
 public record MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis,
         int scopes, boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities,
-        boolean purged, MountStorage storage) {
+        boolean purged, MountStorage storage, long retiredIndexes) {
     public static final int SCHEMA_VERSION = 1;
 
     /** The version of the value that also has {@code sessions}. */
@@ -44,6 +45,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     private static final int WITH_COLUMN_INDEXES = WITH_AUTHORITIES + 1;
     /** The version that also has {@code storage}. */
     private static final int WITH_STORAGE = WITH_COLUMN_INDEXES + 1;
+    /** The version that also has {@code retiredIndexes}, since format 5. */
+    private static final int WITH_RETIRED_INDEXES = WITH_STORAGE + 1;
 
     /** What becomes of an index; the order is that of the stored numbers. */
     public enum IndexState {
@@ -85,53 +88,61 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     public MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis, int scopes,
             boolean sessions) {
         this(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, false, List.of(), List.of(),
-                false, MountStorage.NONE);
+                false, MountStorage.NONE, 0);
     }
 
     public MountRecord withScopes(int newScopes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, newScopes, sessions, owners,
-                indexes, authorities, purged, storage);
+                indexes, authorities, purged, storage, retiredIndexes);
     }
 
     public MountRecord withSessions() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, true, owners,
-                indexes, authorities, purged, storage);
+                indexes, authorities, purged, storage, retiredIndexes);
     }
 
     public MountRecord withOwners(boolean has) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, has,
-                indexes, authorities, purged, storage);
+                indexes, authorities, purged, storage, retiredIndexes);
     }
 
     public MountRecord withIndexes(List<Index> newIndexes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                newIndexes, authorities, purged, storage);
+                newIndexes, authorities, purged, storage, retiredIndexes);
     }
 
     public MountRecord retired(long atMillis) {
         return new MountRecord(Mount.State.RETIRED, schemaVersion, registeredAtMillis, atMillis, scopes, sessions,
-                owners, indexes, authorities, purged, storage);
+                owners, indexes, authorities, purged, storage, retiredIndexes);
     }
 
     public MountRecord withAuthorities(List<SubtreeAuthority> all) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, all, purged, storage);
+                indexes, all, purged, storage, retiredIndexes);
     }
 
     public MountRecord withStorage(MountStorage newStorage) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, newStorage);
+                indexes, authorities, purged, newStorage, retiredIndexes);
+    }
+
+    public MountRecord withRetiredIndexes(long highest) {
+        return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
+                indexes, authorities, purged, storage, highest);
     }
 
     /** Nobody has an authority in it any more. */
     public MountRecord asPurged() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
                 indexes.stream().map(index -> index.isOnColumns() ? index.in(IndexState.DROPPED) : index).toList(),
-                List.of(), true, storage);
+                List.of(), true, storage, retiredIndexes);
     }
 
     /** The oldest one that can say all of this. */
     private int version() {
+        if (retiredIndexes != 0) {
+            return WITH_RETIRED_INDEXES;
+        }
         if (!storage.equals(MountStorage.NONE)) {
             return WITH_STORAGE;
         }
@@ -181,12 +192,15 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
                     Stream.of(storage.blobStore(), storage.s3Endpoint(), storage.s3Region()))
                     .forEach(text -> out.bytes(text.getBytes(StandardCharsets.UTF_8)));
         }
+        if (version >= WITH_RETIRED_INDEXES) {
+            out.varint(retiredIndexes);
+        }
         return out.toBytes();
     }
 
     public static MountRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.MOUNT, WITH_STORAGE);
+        int version = ValueHeader.read(in, RowKind.MOUNT, WITH_RETIRED_INDEXES);
         Mount.State state = in.u8() == 0 ? Mount.State.ACTIVE : Mount.State.RETIRED;
         MountRecord record = new MountRecord(state, in.varint(Integer.MAX_VALUE), in.varint(), in.varint(),
                 in.varint(Integer.MAX_VALUE), version >= WITH_SESSIONS && in.u8() == 1)
@@ -199,7 +213,10 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         if (version >= WITH_STORAGE) {
             record = record.withStorage(storage(in));
         }
-        ValueHeader.end(in, version, version < ValueHeader.FIRST_INCOMPATIBLE ? WITH_SESSIONS : WITH_STORAGE);
+        if (version >= WITH_RETIRED_INDEXES) {
+            record = record.withRetiredIndexes(in.varint());
+        }
+        ValueHeader.end(in, version, version < ValueHeader.FIRST_INCOMPATIBLE ? WITH_SESSIONS : WITH_RETIRED_INDEXES);
         return record;
     }
 

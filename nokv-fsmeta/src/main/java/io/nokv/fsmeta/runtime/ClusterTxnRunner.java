@@ -1,8 +1,11 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.control.regions.Boundary;
 import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.FragmentHandler;
@@ -10,6 +13,7 @@ import io.nokv.fsmeta.txn.LocalStamp;
 import io.nokv.fsmeta.txn.LogFilter;
 import io.nokv.fsmeta.txn.Peers;
 import io.nokv.fsmeta.txn.RegionCalls;
+import io.nokv.fsmeta.txn.RowErasure;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
@@ -76,6 +80,30 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     @Override
     public Txn begin(long version) {
         return readOnly ? new ReadOnlyTxn(super.begin(version)) : super.begin(version);
+    }
+
+    @Override
+    public @Nullable Txn beginSpeculative() {
+        RowReader reader = readOnly ? null : kv.speculativeReader();
+        if (reader == null) {
+            return null;
+        }
+        try {
+            // The view has no batched reads, because those would bypass the reader.
+            Txn txn = new KvTxn(kv, super.view(reader), kv.hold(reader.at(), "transaction"));
+            txn.requireUnchanged(Topics.ANY, txn.version());
+            return txn;
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.VERSION_TOO_OLD) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable RowErasure rowErasure() {
+        return readOnly || pendingUpgrade(5) != null ? null : new KvRowErasure(kv.versions(), kv::erase);
     }
 
     @Override

@@ -8,7 +8,8 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.LocalStamp;
-import io.nokv.fsmeta.txn.RowRanges;
+import io.nokv.fsmeta.txn.RowErasure;
+import io.nokv.fsmeta.txn.RowIngestion;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -18,6 +19,7 @@ import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.backup.RowExport;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.EngineOptions;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,8 +59,16 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     @Override
-    public @Nullable RowRanges rowRanges() {
-        return kv instanceof LocalKv local ? new KvRowRanges(local) : null;
+    public @Nullable RowErasure rowErasure() {
+        return kv instanceof LocalKv local ? new KvRowErasure(local.versions(), local.ranges()::erase) : null;
+    }
+
+    @Override
+    public @Nullable RowIngestion rowIngestion() {
+        return !(kv instanceof LocalKv local) ? null : (version, span, keys, value) -> {
+            local.requireSpace(DiskSpace.AMPLE, null);
+            local.ranges().ingest(new Timestamp(version), span.from(), span.to(), keys, value);
+        };
     }
 
     @Override

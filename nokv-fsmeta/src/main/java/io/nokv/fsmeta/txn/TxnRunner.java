@@ -59,6 +59,15 @@ public interface TxnRunner extends AutoCloseable {
         return begin();
     }
 
+    /**
+     * Begins a transaction at this node's last known version, if that saves a request to another node, and otherwise returns null. A read throws
+     * {@link io.nokv.base.error.StaleVersionException} rather than miss an acknowledged commit. Cached data is validated only by the commit of a
+     * write, so the caller must discard every other outcome and run an ordinary transaction.
+     */
+    default @Nullable Txn beginSpeculative() {
+        return null;
+    }
+
     /** A transaction that reads at {@code version}; fails as {@link #viewAt}. */
     Txn begin(long version);
 
@@ -95,7 +104,12 @@ public interface TxnRunner extends AutoCloseable {
     }
 
     /** Returns null unless this process alone stores the rows, in its own engine. */
-    default @Nullable RowRanges rowRanges() {
+    default @Nullable RowIngestion rowIngestion() {
+        return null;
+    }
+
+    /** Returns null if the store can delete rows only one by one. May wait. */
+    default @Nullable RowErasure rowErasure() {
         return null;
     }
 

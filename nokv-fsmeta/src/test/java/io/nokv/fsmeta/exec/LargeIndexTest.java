@@ -19,12 +19,11 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
-import io.nokv.fsmeta.txn.RowRanges;
-import io.nokv.fsmeta.txn.Span;
+import io.nokv.fsmeta.txn.RowErasure;
+import io.nokv.fsmeta.txn.RowIngestion;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineStats;
 import io.nokv.testing.Tier;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,8 +47,16 @@ final class LargeIndexTest {
             store = (KvTxnRunner) TestStore.KV.open(ports);
             return new ForwardingTxnRunner(store) {
                 @Override
-                public RowRanges rowRanges() {
-                    return new ObservedRanges(store.rowRanges());
+                public RowErasure rowErasure() {
+                    return store.rowErasure();
+                }
+
+                @Override
+                public RowIngestion rowIngestion() {
+                    return (version, span, keys, value) -> {
+                        beforeIngestion.run();
+                        store.rowIngestion().ingest(version, span, keys, value);
+                    };
                 }
             };
         });
@@ -57,30 +64,6 @@ final class LargeIndexTest {
                 .mapToObj(i -> new Mutation.Create(MOUNT, ROOT, FileName.of("f" + i), NewInode.file(0644))).toList();
         fs.namespace().transact(creates.subList(0, FILES / 2), null);
         fs.namespace().transact(creates.subList(FILES / 2, FILES), null);
-    }
-
-    private final class ObservedRanges implements RowRanges {
-        private final RowRanges ranges;
-
-        ObservedRanges(RowRanges ranges) {
-            this.ranges = ranges;
-        }
-
-        @Override
-        public long readableAtOrBefore(long version) {
-            return ranges.readableAtOrBefore(version);
-        }
-
-        @Override
-        public void erase(Span span) {
-            ranges.erase(span);
-        }
-
-        @Override
-        public void ingest(long version, Span span, Iterator<byte[]> keys, byte[] value) {
-            beforeIngestion.run();
-            ranges.ingest(version, span, keys, value);
-        }
     }
 
     @AfterEach
@@ -190,7 +173,6 @@ final class LargeIndexTest {
         assertTrue(stats().log().bytes() - before.log().bytes() < FILES, "less than a byte of log per entry");
         assertEquals(List.of(), Fsck.findings(store.viewAt(older), 10));
 
-        // The next index has the same number.
         fs.unlink(ROOT, "f1");
         createIndex();
         assertFalse(names(0).contains("f1"));

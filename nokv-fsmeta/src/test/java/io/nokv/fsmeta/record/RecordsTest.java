@@ -286,11 +286,13 @@ class RecordsTest {
         out.add(new Sample(new Usage(1, 2).encode(), Usage::decode));
         out.add(new Sample(new FenceRecord(5).encode(), FenceRecord::decode));
         out.add(new Sample(new RegistryRecord(5).encode(), RegistryRecord::decode));
+        out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, false).withRetiredIndexes(300).encode(),
+                MountRecord::decode));
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, false).encode(), MountRecord::decode));
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true).encode(), MountRecord::decode));
         out.add(new Sample(
                 new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true, true, INDEXES,
-                        List.of(new SubtreeAuthority(Namespace.ROOT_INODE, "a", 5, "b")), false, MountStorage.NONE)
+                        List.of(new SubtreeAuthority(Namespace.ROOT_INODE, "a", 5, "b")), false, MountStorage.NONE, 0)
                         .encode(),
                 MountRecord::decode));
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true)

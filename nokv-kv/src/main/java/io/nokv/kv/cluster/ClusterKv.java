@@ -65,6 +65,8 @@ public final class ClusterKv implements TransactionalStore {
     private final RangeBatches batches;
     private final LeaderCalls leaderCalls;
     private final SpaceEstimates estimates;
+    private final Speculation speculation;
+    private final RangeErasure erasure;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
     private volatile Consumer<byte[]> leadershipListener = _ -> {};
@@ -94,6 +96,8 @@ public final class ClusterKv implements TransactionalStore {
         this.fragments = new RegionFragments(regions, reads);
         this.batches = new RangeBatches(regions, reads);
         this.estimates = new SpaceEstimates(regions);
+        this.speculation = new Speculation(regions, timestamps, reads, host);
+        this.erasure = new RangeErasure(regions);
     }
 
     /** See {@link KvNode.Host#pendingUpgrade}. */
@@ -211,6 +215,21 @@ public final class ClusterKv implements TransactionalStore {
     public RowReader readerAtReadVersion(Timestamp version) {
         requireOpen();
         return new ClusterReader(regions, reads, version);
+    }
+
+    /**
+     * Returns a reader at this node's last known version, or null if the caller should request a new one. A read throws
+     * {@link io.nokv.base.error.StaleVersionException} rather than miss a commit that was acknowledged before this call.
+     */
+    public @Nullable RowReader speculativeReader() {
+        requireOpen();
+        return speculation.reader();
+    }
+
+    /** Removes all versions of a range of keys that no readable version uses and that is never written again. Needs format 5. */
+    public void erase(byte[] from, byte[] to) {
+        requireOpen();
+        erasure.erase(new KeyRange(from, to), safePoint.readable());
     }
 
     /** Never tells {@code ordered}: a cluster answers only what is durable. */

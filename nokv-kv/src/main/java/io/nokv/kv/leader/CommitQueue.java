@@ -58,6 +58,7 @@ final class CommitQueue {
     private @Nullable Promise<Void> batch;
     /** Every commit up to here has its place in the log. */
     private volatile Timestamp placed = Timestamp.ZERO;
+    private volatile Timestamp firstCommit = Timestamp.MAX;
 
     CommitQueue(ReplicatedEngine writes, RegionContext node, BooleanSupplier isClosed, Runnable onQueued) {
         this.writes = writes;
@@ -176,6 +177,9 @@ final class CommitQueue {
                         "cannot commit: a concurrent transaction has already committed with a later timestamp; "
                                 + "try again");
             }
+            if (one.stamp instanceof Stamp.Issued && firstCommit.equals(Timestamp.MAX)) {
+                firstCommit = commitTs;
+            }
             WriteTicket ticket = entry.place(one.stamp);
             guard.lock();
             try {
@@ -240,6 +244,11 @@ final class CommitQueue {
         if (last != null) {
             last.awaitDurable();
         }
+    }
+
+    /** Returns the first timestamp of this leadership, which is above the commits of all earlier ones, or {@link Timestamp#MAX}. */
+    Timestamp firstCommit() {
+        return firstCommit;
     }
 
     /** Returns how many batches of commits have left the queue. */

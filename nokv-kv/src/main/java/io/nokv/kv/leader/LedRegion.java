@@ -29,6 +29,10 @@ import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.LockIndex;
 import io.nokv.kv.store.Predecessor;
 import io.nokv.kv.store.StoredRow;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.Range;
+import io.nokv.lsm.WriteBatch;
+import io.nokv.lsm.WriteTicket;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
@@ -217,6 +221,17 @@ public final class LedRegion implements AutoCloseable {
         reads.increment();
         readKeys.add(requested);
         activity.use();
+    }
+
+    /**
+     * Returns whether rows may have an acknowledged commit above {@code at} whose timestamp this node has not requested. Such a commit has its home
+     * in another region, or precedes this leadership. The caller must have checked the lease.
+     */
+    public boolean mayHaveForeignCommits(KeyRange range, Timestamp at) {
+        // In this order: a commit is recorded as resolved before its locks are removed.
+        return locks.within(range).stream().anyMatch(LockRecord::changesRow) || !staged().isEmpty()
+                || writes.newestResolved().isAfter(at) || queue.firstCommit().isAfter(at) || lease.isSplitting()
+                || closed;
     }
 
     private void beginRead(Timestamp at) {
@@ -423,6 +438,19 @@ public final class LedRegion implements AutoCloseable {
         }
         sweeper.sweep();
         collectedSequence = engine.visibleSequence();
+    }
+
+    /** Durably removes all versions of the region's keys in {@code range}, whose values must be short. No version of {@code cluster} uses them. */
+    public void erase(KeyRange range, ReadableVersions cluster) {
+        // A node that still takes an older version for readable must get an error, and not an empty range.
+        safePoint.advance(cluster);
+        Range versions = VersionedKey.versionsBetween(range.from(), range.to());
+        KeyRange own = new KeyRange(versions.from(), versions.to()).intersect(region.range());
+        if (!own.isEmpty()) {
+            WriteTicket ticket = engine.submit(new WriteBatch().deleteRange(Family.WRITE, own.from(), own.to()));
+            activity.write();
+            ticket.awaitDurable();
+        }
     }
 
     private boolean isCollectionDue(Timestamp idleSince, Timestamp next) {

@@ -28,6 +28,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -55,6 +56,7 @@ public final class RegionWrites {
     private final Set<Timestamp> running = ConcurrentHashMap.newKeySet();
     private final AtomicReference<WriteTicket> lastResolution = new AtomicReference<>();
     private final AtomicReference<WriteTicket> lastWrite = new AtomicReference<>();
+    private final AtomicReference<Timestamp> newestResolved = new AtomicReference<>(Timestamp.ZERO);
     private final LongAdder commits = new LongAdder();
     private final KeySample sample = new KeySample();
     private volatile CommitWriter writer;
@@ -121,7 +123,7 @@ public final class RegionWrites {
 
         @Override
         public void awaitSequenced(Timestamp commitTs) {
-            queue.awaitPlaced(commitTs);
+            beforeResolution(commitTs);
         }
 
         @Override
@@ -308,8 +310,7 @@ public final class RegionWrites {
     public int resolve(ResolveLock.Request request) {
         Timestamp commitTs = request.commitTs();
         if (commitTs != null) {
-            // A commit with an earlier timestamp must meet the lock, and not the version that replaces it.
-            queue.awaitPlaced(commitTs);
+            beforeResolution(commitTs);
         }
         int ended = 0;
         for (List<byte[]> left = request.keys(); !left.isEmpty();) {
@@ -322,6 +323,17 @@ public final class RegionWrites {
             node.logged().accept(commitTs);
         }
         return ended;
+    }
+
+    private void beforeResolution(Timestamp commitTs) {
+        newestResolved.accumulateAndGet(commitTs, Timestamp::max);
+        // A commit with an earlier timestamp must meet the lock, and not the version that replaces it.
+        queue.awaitPlaced(commitTs);
+    }
+
+    /** Returns an upper bound of the commits whose locks or segments this leadership has removed. */
+    Timestamp newestResolved() {
+        return Objects.requireNonNull(newestResolved.get());
     }
 
     private ResolveLock.Progress resolveBatch(ResolveLock.Request request) {

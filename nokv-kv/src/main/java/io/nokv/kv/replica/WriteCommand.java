@@ -50,7 +50,8 @@ final class WriteCommand {
                 case Op.Put put -> out.u8(family).bytes(layout.placeOf(put)).bytes(put.value());
                 case Op.Delete delete -> out.u8(family + 1).bytes(layout.placeOf(delete));
                 case Op.DeleteRange deletion -> {
-                    Invariant.check(op.family() == Family.DEFAULT, "of other families no ranges are deleted", op);
+                    Invariant.check(op.family() == Family.DEFAULT || op.family() == Family.WRITE,
+                            "only values and versions are deleted by range", op);
                     Range range = layout.rangeOf(deletion).range();
                     out.u8(RANGE | family).bytes(range.from()).bytes(range.to());
                 }

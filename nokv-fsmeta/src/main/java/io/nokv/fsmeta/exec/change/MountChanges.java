@@ -323,6 +323,16 @@ public final class MountChanges {
         putMountRow(state.record().withIndexes(indexes));
     }
 
+    public long nextIndexNumber() {
+        return Math.max(indexes().stream().mapToLong(MountRecord.Index::id).max().orElse(0),
+                state.record().retiredIndexes()) + 1;
+    }
+
+    /** Makes all later indexes take higher numbers. Needs format 5. */
+    public void retireIndexNumber(long number) {
+        putMountRow(state.record().withRetiredIndexes(Math.max(number, state.record().retiredIndexes())));
+    }
+
     public List<SubtreeAuthority> authorities() {
         admit();
         return state.record().authorities();

@@ -118,7 +118,8 @@ final class SettingsDependencies {
     }
 
     private void requireSameApartFromQuotas(MountRecord then, MountRecord now) {
-        if (then.withScopes(now.scopes()).withOwners(now.owners()).equals(now)) {
+        if (then.withScopes(now.scopes()).withOwners(now.owners()).withRetiredIndexes(now.retiredIndexes())
+                .equals(now)) {
             return;
         }
         String cause;

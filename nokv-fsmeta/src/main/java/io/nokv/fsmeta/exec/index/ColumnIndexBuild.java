@@ -17,7 +17,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.CommitOutcome;
-import io.nokv.fsmeta.txn.RowRanges;
+import io.nokv.fsmeta.txn.RowIngestion;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -139,10 +139,10 @@ final class ColumnIndexBuild {
         boolean run() {
             byte[] next = read();
             entries.sort();
-            RowRanges ranges = runner.rowRanges();
-            if (ranges != null && entries.count() >= MIN_INGESTED_ENTRIES && !host.shouldStop()) {
+            RowIngestion ingestion = runner.rowIngestion();
+            if (ingestion != null && entries.count() >= MIN_INGESTED_ENTRIES && !host.shouldStop()) {
                 // If the index is dropped meanwhile, this same worker deletes the rows afterwards.
-                ranges.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), entries.iterator(), EMPTY_ROW);
+                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), entries.iterator(), EMPTY_ROW);
             } else if (!writeEntries()) {
                 return false;
             }

@@ -7,10 +7,11 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.MountRecord.IndexState;
-import io.nokv.fsmeta.txn.RowRanges;
+import io.nokv.fsmeta.txn.RowErasure;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.function.BooleanSupplier;
 
 /**
  * Removes the rows of a large dropped index as one range. That affects all versions, so it must wait until no readable version has the index. Deleting
@@ -26,16 +27,20 @@ final class IndexErasure {
      * Erases the rows of a dropped index if that is possible and worthwhile.
      *
      * @param latest the latest state of the mount
+     * @param retireNumber durably keeps later indexes from taking the number, and returns false if the index is gone
      * @return false if the caller should try again later, and true if it should delete the remaining rows now
      */
-    static boolean tryErase(TxnRunner runner, long mount, MountRecord latest, long index, Span rows) {
-        RowRanges ranges = runner.rowRanges();
+    static boolean tryErase(TxnRunner runner, long mount, MountRecord latest, long index, Span rows,
+            BooleanSupplier retireNumber) {
+        RowErasure ranges = runner.rowErasure();
         // Waiting indexes count towards the limit of the mount, so they must leave room for new ones.
         if (ranges == null || latest.purged() || latest.indexes().size() > XattrIndex.MOST / 2
                 || isSmall(runner.latest(), rows)) {
             return true;
         }
-        if (isReadable(runner, ranges, mount, index)) {
+        // In this order: until then, another leader can remove the index and give its number to a new one.
+        if ((latest.retiredIndexes() < index && !retireNumber.getAsBoolean())
+                || isReadable(runner, ranges, mount, index)) {
             return false;
         }
         ranges.erase(rows);
@@ -53,7 +58,7 @@ final class IndexErasure {
     }
 
     /** Returns whether a readable version has an index with this number. It may be an earlier index, whose old rows are in the same range. */
-    private static boolean isReadable(TxnRunner runner, RowRanges ranges, long mount, long index) {
+    private static boolean isReadable(TxnRunner runner, RowErasure ranges, long mount, long index) {
         byte[] key = Keys.mount(mount);
         try {
             for (long version = runner.readVersion(); version != 0;) {

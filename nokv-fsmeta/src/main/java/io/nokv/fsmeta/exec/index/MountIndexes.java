@@ -124,7 +124,7 @@ public final class MountIndexes {
                 throw new NamespaceException(Reason.TOO_LARGE, "mount " + mount + " has reached the limit of "
                         + XattrIndex.MOST + " indexes, including those that are being dropped");
             }
-            indexes.add(withId.apply(indexes.stream().mapToLong(Index::id).max().orElse(0) + 1));
+            indexes.add(withId.apply(m.nextIndexNumber()));
             m.putIndexes(indexes);
             return indexes.getLast();
         }).value();
@@ -208,7 +208,10 @@ public final class MountIndexes {
     /** Deletes a dropped index, or returns the nanoseconds after which to try again. */
     private long delete(Mounts.Registered mount, MountRecord record, Index index) {
         if (!IndexErasure.tryErase(runner, mount.mount(), record, index.id(),
-                Span.ofPrefix(prefixOf(mount.mount(), index)))) {
+                Span.ofPrefix(prefixOf(mount.mount(), index)), () -> runStep(mount, index, (m, cursor) -> {
+                    m.retireIndexNumber(index.id());
+                    return cursor;
+                }, Bytes.EMPTY) != null)) {
             return ERASURE_RETRY_NANOS;
         }
         repeat(mount, index, (m, cursor) -> clear(m, index, cursor));

@@ -1,7 +1,9 @@
 package io.nokv.fsmeta.exec.request;
 
 import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.Invariant;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.error.StaleVersionException;
 import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Change;
@@ -52,6 +54,14 @@ import java.util.function.Predicate;
  * the changes, and a request that finds its answers there gives them again. Thread-safe.
  */
 public final class Transactions {
+    /** A longer transaction rarely stays in one region, and would lose more work than the request for a version costs. */
+    private static final int MAX_SPECULATIVE_STEPS = 3;
+
+    /** The part of a client's call that a transaction is. A whole call may share the work of a {@link CallBatch}, and a short one may speculate. */
+    private enum Scope {
+        PART, CALL, SHORT_CALL
+    }
+
     /** The answers of a run, and the version they were given at when an earlier run gave them. */
     private record Answers(List<MutationResult> results, long earlierVersion) {}
 
@@ -122,7 +132,7 @@ public final class Transactions {
                     early == null
                             ? null
                             : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)),
-                    true);
+                    steps.size() <= MAX_SPECULATIVE_STEPS ? Scope.SHORT_CALL : Scope.CALL);
         } catch (NamespaceException e) {
             // VERSION_TOO_OLD asks the caller to send the same request again.
             if (id == null || steps.isEmpty() || !CallContext.current().isRetry() || !e.reason().isConclusive()
@@ -156,7 +166,7 @@ public final class Transactions {
             }
             remembered.remember(rejection, options.requestTtlMillis());
             return new Answers(List.of(), 0);
-        }, answers -> answers.earlierVersion != 0, null, false);
+        }, answers -> answers.earlierVersion != 0, null, Scope.PART);
         if (done.value().earlierVersion == 0) {
             throw rejection;
         }
@@ -165,7 +175,7 @@ public final class Transactions {
 
     /** Runs {@code body} in one transaction after the other until one commits. */
     public <T> Done<T> run(Function<ChangeSet, T> body) {
-        return run(body, _ -> false, null, false);
+        return run(body, _ -> false, null, Scope.PART);
     }
 
     /**
@@ -175,7 +185,7 @@ public final class Transactions {
      * @param tick runs regularly while the writes are staged. An exception from it ends the call without a commit
      */
     public <T> Done<T> runLarge(Function<ChangeSet, T> body, Predicate<T> isAbandoned, Runnable tick) {
-        return run(body, isAbandoned, null, false, changes -> {
+        return run(body, isAbandoned, null, Scope.PART, changes -> {
             CommitOutcome failure = changes.stage(tick);
             return failure != null ? failure : changes.commit();
         });
@@ -184,21 +194,25 @@ public final class Transactions {
     /**
      * @param known whether an answer needs no commit
      * @param early is told an answer with the version of its commit, which is not durable yet; null for nobody
-     * @param isWholeCall whether the transaction is all that a client's call does, so that it may share the work of a {@link CallBatch}
      */
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
-            ObjLongConsumer<T> early, boolean isWholeCall) {
-        return run(body, known, early, isWholeCall, ChangeSet::commit);
+            ObjLongConsumer<T> early, Scope scope) {
+        return run(body, known, early, scope, ChangeSet::commit);
     }
 
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known, ObjLongConsumer<T> early,
-            boolean isWholeCall, Function<ChangeSet, CommitOutcome> commit) {
-        for (int attempt = 1;; attempt++) {
-            Txn txn = CallContext.current().asyncLeader() == asyncLeader
-                    ? runner.beginOrdered()
-                    : isWholeCall && attempt == 1 ? ReadViews.beginCall(runner) : runner.begin();
+            Scope scope, Function<ChangeSet, CommitOutcome> commit) {
+        Txn speculative = scope == Scope.SHORT_CALL ? runner.beginSpeculative() : null;
+        for (int attempt = speculative == null ? 1 : 0;; attempt++) {
+            // Only the commit of a write validates a speculative attempt. After any other outcome, the first ordinary one follows at once.
+            boolean isSpeculative = attempt == 0;
+            Txn txn = speculative != null && isSpeculative
+                    ? speculative
+                    : CallContext.current().asyncLeader() == asyncLeader
+                            ? runner.beginOrdered()
+                            : scope != Scope.PART && attempt == 1 ? ReadViews.beginCall(runner) : runner.begin();
             ChangeSet changes = changeSets.begin(txn);
-            if (isWholeCall && CallBatch.isActive()) {
+            if (scope != Scope.PART && CallBatch.isActive()) {
                 changes.deferDurability();
             }
             changes.retriedOnConflict();
@@ -209,6 +223,9 @@ public final class Transactions {
             CommitOutcome outcome;
             try {
                 T value = body.apply(changes);
+                if (isSpeculative && (txn.isReadOnly() || known.test(value))) {
+                    continue;
+                }
                 if (known.test(value)) {
                     return new Done<>(value, 0);
                 }
@@ -223,11 +240,20 @@ public final class Transactions {
                 if (outcome instanceof CommitOutcome.Committed committed) {
                     return new Done<>(value, committed.version());
                 }
+            } catch (StaleVersionException e) {
+                Invariant.check(isSpeculative, "only a speculative transaction reads at a stale version", e);
+                continue;
             } catch (NamespaceException e) {
+                if (isSpeculative && dependsOnVersion(e.reason())) {
+                    continue;
+                }
                 outcomeUnknown = e.reason() == Reason.UNKNOWN_OUTCOME;
                 counters.refusals.increment();
                 throw e;
             } catch (NokvException e) {
+                if (isSpeculative && dependsOnVersion(Reason.of(e.code()))) {
+                    continue;
+                }
                 outcomeUnknown = e.code() == FailureCode.UNKNOWN_OUTCOME;
                 // Callers that work in batches split them after this reason.
                 throw e.code() == FailureCode.TOO_LARGE ? NamespaceException.of(e) : e;
@@ -237,8 +263,18 @@ public final class Transactions {
                     changes.ended();
                 }
             }
-            attempts.next(attempt, outcome);
+            if (!isSpeculative) {
+                attempts.next(attempt, outcome);
+            }
         }
+    }
+
+    /** Returns whether a failure has changed nothing, and may be absent at a newer version. */
+    private static boolean dependsOnVersion(Reason reason) {
+        return reason.isConclusive() || switch (reason) {
+            case CONFLICT, NOT_PERMITTED, NOT_AUTHENTICATED, MOUNT_NOT_FOUND, UNSUPPORTED, LOCKED -> true;
+            default -> false;
+        };
     }
 
     private Answers answer(ChangeSet changes, List<? extends Operation> steps, boolean subtree, RequestId id,

@@ -202,7 +202,7 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         started = true;
         if (cluster.settings().executor() != null) {
             boolean cachesColumns = cluster.settings().executor().columnFileBytes() > 0;
-            runner = cluster.bug().runner(new ClusterTxnRunner(kv.store(), false, cachesColumns ? engine : null));
+            runner = cluster.wrappedRunner(new ClusterTxnRunner(kv.store(), false, cachesColumns ? engine : null));
             if (cachesColumns) {
                 ClusterTxnRunner.serveFragments(kv.store(),
                         NodeColumns.fragmentHandler(ColumnWorkload::runFragment, () -> namespace));

@@ -15,6 +15,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.lsm.Engine;
@@ -40,6 +41,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -105,6 +107,7 @@ class SimulatedCluster {
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
     private long diskBytes;
+    private UnaryOperator<TxnRunner> runners = runner -> runner;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
     SimulatedCluster(World world, Settings settings, PlantedBug bug) {
@@ -160,6 +163,15 @@ class SimulatedCluster {
     /** Wraps the Raft store of each process that starts from now on. */
     void wrapRaftStores(BiFunction<RaftStore, SimNode, RaftStore> by) {
         wrapper = by;
+    }
+
+    /** Wraps the transactional store of each namespace that opens from now on. */
+    void wrapRunners(UnaryOperator<TxnRunner> by) {
+        runners = by;
+    }
+
+    TxnRunner wrappedRunner(TxnRunner runner) {
+        return runners.apply(bug.runner(runner));
     }
 
     /** Gives each engine that is opened from now on the file sizes and the reserve that a server has on a disk of this size. */
