@@ -41,11 +41,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SpeculationTest {
     private static final long FUTURE_NS = Long.MAX_VALUE / 2;
 
-    private enum Bug {
+    enum Bug {
         NONE, TOPICS_ARE_NOT_REQUIRED, ROWS_ARE_NOT_CHECKED, THE_FIRST_RESULT_IS_FINAL
     }
 
-    private enum Race {
+    enum Race {
         REMOTE_ROW, LOCKED_ROW, RESOLVED_ROW, CACHED_TRASH, REJECTION, NO_WRITE
     }
 
