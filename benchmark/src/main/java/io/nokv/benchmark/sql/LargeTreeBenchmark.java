@@ -55,8 +55,8 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
     @Option(names = "--clients", description = "The number of concurrent gRPC calls (default: ${DEFAULT-VALUE}).")
     private int clients = 16;
 
-    @Option(names = "--warm-up", description = "The seconds for which each workload runs before any is measured (default: ${DEFAULT-VALUE}).")
-    private int warmUp = 15;
+    @Option(names = "--warm-up", description = "The seconds for which each workload runs before it is measured. The first runs twice as long, because it also fills the caches (default: ${DEFAULT-VALUE}).")
+    private int warmUp = 30;
 
     @Option(names = "--seconds", description = "The seconds for which each workload is measured (default: ${DEFAULT-VALUE}).")
     private int seconds = 8;
@@ -93,11 +93,13 @@ public final class LargeTreeBenchmark implements Callable<Integer> {
                     i -> client.readDirPlus(MOUNT, EntryPath.of(pick(tree.directories(), i)), null, PAGE, 0),
                     i -> client.apply(Change.create(MOUNT, EntryPath.of(pick(tree.directories(), i) + created + i),
                             NewInode.file(0644)), null));
-            // Listings and creates use different directories as long as the sample lasts.
-            workloads.forEach(workload -> run(workload, next, warmUp, server));
-            // After a load, the server compacts its tables and fills the column cache.
+            // After a load, the server compacts its tables and fills the column cache. That would evict what a warm-up has cached.
             Quiet.await(() -> server.cpuTime().toNanos());
-            workloads.forEach(workload -> rates.add(run(workload, next, seconds, server)));
+            // Listings and creates use different directories as long as the sample lasts.
+            for (IntConsumer workload : workloads) {
+                run(workload, next, rates.isEmpty() ? 2 * warmUp : warmUp, server);
+                rates.add(run(workload, next, seconds, server));
+            }
         } finally {
             server.kill();
         }
