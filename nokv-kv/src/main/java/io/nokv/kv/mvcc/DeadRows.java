@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,6 +31,9 @@ public final class DeadRows implements WriteObserver {
     private static final int RECENT_KEYS = 1 << 12;
     /** After so many times {@link #leastRows} deletions somebody is asked to scan where they were, before a reader has to. */
     private static final int DELETIONS_PER_ROW = 128;
+    /** Bounds the memory of a scan that stays open while others write, such as the cursor of an idle client. */
+    private static final int MAX_MISSED_BYTES = 4 << 20;
+    private static final int KEY_OVERHEAD_BYTES = 24;
 
     /**
      * @param rows how many were passed, roughly: what forgetting it would cost
@@ -134,8 +138,35 @@ public final class DeadRows implements WriteObserver {
 
     /** What is written while a scan learns. Guarded by {@link #guard}. */
     static final class Lesson {
-        private final List<byte[]> missed = new ArrayList<>();
-        private boolean hasMissedIngestion;
+        /** The written keys that the scan has not passed yet. */
+        private PriorityQueue<byte[]> missed = new PriorityQueue<>(Bytes.ORDER);
+        private long missedBytes;
+        private boolean isAbandoned;
+
+        private void miss(byte[] stored) {
+            missedBytes += stored.length + KEY_OVERHEAD_BYTES;
+            if (missedBytes > MAX_MISSED_BYTES) {
+                abandon();
+            } else if (!isAbandoned) {
+                missed.add(stored);
+            }
+        }
+
+        /** Removes the missed keys before {@code end}, and passes them to {@code action}. */
+        private void drainBefore(byte[] end, Consumer<byte[]> action) {
+            while (!missed.isEmpty() && Bytes.ORDER.compare(missed.element(), end) < 0) {
+                missedBytes -= missed.element().length + KEY_OVERHEAD_BYTES;
+                action.accept(missed.remove());
+            }
+        }
+
+        /** Makes the scan teach nothing more, because the writes that it has missed are no longer known. */
+        private void abandon() {
+            if (!isAbandoned) {
+                isAbandoned = true;
+                missed = new PriorityQueue<>(Bytes.ORDER);
+            }
+        }
     }
 
     /** Null when too much was written since {@code position}. The caller ends it with {@link #end}. */
@@ -147,7 +178,7 @@ public final class DeadRows implements WriteObserver {
             }
             Lesson lesson = new Lesson();
             for (long i = position; i < written; i++) {
-                lesson.missed.add(recent[(int) (i % RECENT_KEYS)]);
+                lesson.miss(recent[(int) (i % RECENT_KEYS)]);
             }
             lessons.add(lesson);
             return lesson;
@@ -165,15 +196,15 @@ public final class DeadRows implements WriteObserver {
         }
     }
 
-    /** Remembers {@code run}, but for the keys in it that were written and that the scan may not have seen. */
+    /** Stores {@code run} without the written keys that the scan may have missed. The runs of one lesson must ascend. */
     void learned(Lesson lesson, Run run) {
         guard.lock();
         try {
-            if (ingestions > 0 || lesson.hasMissedIngestion) {
+            if (ingestions > 0 || lesson.isAbandoned) {
                 return;
             }
             TreeSet<byte[]> holes = new TreeSet<>(Bytes.ORDER);
-            lesson.missed.forEach(key -> addIfWithin(run, key, holes));
+            lesson.drainBefore(run.to, key -> addIfWithin(run, key, holes));
             underWay.forEach(batch -> forEachRow(batch, key -> addIfWithin(run, key, holes)));
             Run longest = runs.subMap(run.from, run.to).values().stream().max(Comparator.comparingLong(Run::rows))
                     .orElse(null);
@@ -255,7 +286,7 @@ public final class DeadRows implements WriteObserver {
             guard.lock();
             try {
                 ingestions--;
-                lessons.forEach(lesson -> lesson.hasMissedIngestion = true);
+                lessons.forEach(Lesson::abandon);
                 // Too many for a scan that is already open to begin a lesson. The multiple keeps the next slot of the recent keys.
                 written += 2 * RECENT_KEYS;
             } finally {
@@ -303,7 +334,9 @@ public final class DeadRows implements WriteObserver {
                 }
                 recent[slot] = key;
                 written++;
-                lessons.forEach(lesson -> lesson.missed.add(key));
+                for (int i = 0; i < lessons.size(); i++) {
+                    lessons.get(i).miss(key);
+                }
             });
         } finally {
             guard.unlock();

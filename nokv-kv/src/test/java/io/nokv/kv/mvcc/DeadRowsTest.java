@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DeadRowsTest {
@@ -117,6 +118,33 @@ class DeadRowsTest {
         }
         assertNull(dead.begin(position));
         assertNotNull(dead.begin(dead.position()));
+    }
+
+    @Test
+    void aScanThatStaysOpenDoesNotCollectAllWrittenKeys() {
+        DeadRows dead = new DeadRows(2, _ -> {});
+        DeadRows.Lesson lesson = dead.begin(dead.position());
+        for (int i = 0; i < 5_000; i++) {
+            WriteBatch batch = write("z".repeat(1_000) + i);
+            dead.applying(batch);
+            dead.applied(batch);
+        }
+        dead.learned(lesson, new DeadRows.Run(prefix("a"), prefix("y"), 10, 100));
+        assertNull(dead.around(stored("m", 5), 10));
+    }
+
+    @Test
+    void aLaterRunOfAScanAlsoLeavesOutEarlierWrites() {
+        DeadRows dead = new DeadRows(2, _ -> {});
+        DeadRows.Lesson lesson = dead.begin(dead.position());
+        for (WriteBatch batch : List.of(write("p"), write("c"), write("k"))) {
+            dead.applying(batch);
+            dead.applied(batch);
+        }
+        dead.learned(lesson, new DeadRows.Run(prefix("a"), prefix("k"), 10, 100));
+        dead.learned(lesson, new DeadRows.Run(prefix("k"), prefix("z"), 10, 100));
+        assertEquals(List.of("b", "d", "l", "q"), Stream.of("b", "c", "d", "k", "l", "p", "q")
+                .filter(key -> dead.around(stored(key, 5), 10) != null).toList());
     }
 
     /** One list of rows per version, and scans of random ranges at random versions in both directions. */
