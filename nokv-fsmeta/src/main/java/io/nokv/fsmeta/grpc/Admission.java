@@ -22,6 +22,9 @@ public interface Admission {
     /** Called before a request is served. May delay the caller; WouldWait, with nothing counted, on a thread that must not wait. */
     void admitRequest();
 
+    /** Undoes {@link #admitRequest} for a request that another thread will start again, so that it counts once. */
+    default void refundRequest() {}
+
     /** Called before a watch is opened. */
     Slot admitWatch();
 }

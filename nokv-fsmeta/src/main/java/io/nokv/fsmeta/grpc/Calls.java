@@ -32,6 +32,7 @@ import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply;
 import io.nokv.proto.fsmeta.v1.ReadChangesRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
+import io.nokv.proto.fsmeta.v1.StatRequest;
 import io.nokv.proto.fsmeta.v1.SyncResponse;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.WriteContentRequest;
@@ -85,15 +86,28 @@ final class Calls {
             slow.ended(rpc.name(), request, recorder.failed(startNanos, reason), reason);
         }
 
-        /** Whether an event loop may try to answer it: a few rows that are in memory as a rule. */
-        boolean inPlace(Q request) {
-            return rpc.kind() == Rpc.Kind.POINT_READ
-                    && !(request instanceof LookupPathRequest path && path.getPath().size() > MAX_PATH_IN_PLACE);
+        /** Returns whether a request reads a few rows and has a small response. */
+        boolean isPointRead(Q request) {
+            return request instanceof StatRequest stat
+                    ? !stat.getWithXattrs() && !stat.getWithContent()
+                    : rpc.kind() == Rpc.Kind.POINT_READ;
         }
 
-        /** As {@link #inPlace}. */
+        boolean isPointRead(PipelineCall call) {
+            return isPointRead(rpc.request(call));
+        }
+
+        /** Returns whether an event loop may try to respond to a request. Its rows are usually in memory. */
+        boolean inPlace(Q request) {
+            return isPointRead(request) && switch (request) {
+                case LookupPathRequest lookup -> lookup.getPath().size() <= MAX_PATH_IN_PLACE;
+                case StatRequest stat -> stat.getPath().getPath().size() <= MAX_PATH_IN_PLACE;
+                default -> true;
+            };
+        }
+
         boolean inPlace(PipelineCall call) {
-            return rpc.kind() == Rpc.Kind.POINT_READ && inPlace(rpc.request(call));
+            return inPlace(rpc.request(call));
         }
 
         /**
@@ -253,7 +267,12 @@ final class Calls {
     private <Q, R> Handler<Q, R> admitted(Rpc<Q, R> rpc, Handler<Q, R> handler) {
         return admission == Admission.ALL || rpc == Rpc.RENEW_SESSION ? handler : request -> {
             admission.admitRequest();
-            return handler.handle(request);
+            try {
+                return handler.handle(request);
+            } catch (WaitFree.WouldWait e) {
+                admission.refundRequest();
+                throw e;
+            }
         };
     }
 

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.grpc;
 
 import io.nokv.base.port.CallBatch;
-import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.proto.fsmeta.v1.GetAttrRequest;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetReadVersionRequest;
@@ -9,6 +8,7 @@ import io.nokv.proto.fsmeta.v1.GetXattrRequest;
 import io.nokv.proto.fsmeta.v1.LookupPathRequest;
 import io.nokv.proto.fsmeta.v1.LookupRequest;
 import io.nokv.proto.fsmeta.v1.PipelineCall;
+import io.nokv.proto.fsmeta.v1.StatRequest;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,14 +35,14 @@ final class MessageBatches {
 
     /** Returns whether a call is small and short enough for a batch. */
     static boolean accepts(Calls.Bound<?, ?> bound, PipelineCall call) {
-        return bound.rpc().kind() == Rpc.Kind.POINT_READ
+        return bound.isPointRead(call)
                 || (ChangeCalls.isOneTransaction(bound.rpc()) && !bound.takesLong(call) && bound.answerBytes(call) == 0
                         && RequestMemory.countedBytes(call, false) == 0);
     }
 
     /** Adds a call that {@link #accepts} has accepted. */
     void add(Calls.Bound<?, ?> bound, PipelineCall call) {
-        Group group = bound.rpc().kind() != Rpc.Kind.POINT_READ
+        Group group = !bound.isPointRead(call)
                 ? Group.CHANGES
                 : call.getMaxStalenessMs() == 0 && readsLatest(bound.rpc().request(call))
                         ? Group.LATEST_READS
@@ -58,6 +58,7 @@ final class MessageBatches {
         return switch (request) {
             case LookupRequest r -> r.getVersion() == 0;
             case LookupPathRequest r -> r.getVersion() == 0;
+            case StatRequest r -> r.getVersion() == 0;
             case GetAttrRequest r -> r.getVersion() == 0;
             case GetXattrRequest r -> r.getVersion() == 0;
             case GetReadVersionRequest _,GetMountRequest _ -> true;

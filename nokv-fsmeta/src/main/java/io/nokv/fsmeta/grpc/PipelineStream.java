@@ -139,6 +139,8 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
             } else if (here < READS_IN_PLACE && bound.inPlace(one) && answerHere(bound, one)) {
                 here++;
             } else if (calls.size() > 1 && MessageBatches.accepts(bound, one)) {
+                // After one read that must wait, such as for a timestamp, trying the others here would mostly be wasted.
+                here = bound.inPlace(one) ? READS_IN_PLACE : here;
                 if (batches == null) {
                     batches = new MessageBatches(this::startBatch);
                 }

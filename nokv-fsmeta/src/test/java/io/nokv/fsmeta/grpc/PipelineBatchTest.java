@@ -8,13 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.nokv.base.port.CallBatch;
+import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.fsmeta.v1.PipelineReply;
@@ -24,12 +28,15 @@ import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The changes of one pipeline message, which run as a batch. */
+/** The calls of one pipeline message, which run as a batch. */
 @Tag(Tier.SYSTEM)
 class PipelineBatchTest {
     /** Returns a message that unlinks each name. The id of a call is its position. */
@@ -75,6 +82,51 @@ class PipelineBatchTest {
             pipeline.send(unlinks(twice));
             assertEquals(twice.size() / 2, reasons(pipeline, twice.size()).stream().filter(String::isEmpty).count());
             assertEquals(List.of(), fs.namespace().readDirPlus(MOUNT, ROOT, null, 10, 0).entries());
+        }
+    }
+
+    @Test
+    void statsThatMustWaitShareATimestampAndAreAdmittedOnce() throws InterruptedException {
+        AtomicLong timestamps = new AtomicLong();
+        AtomicInteger attempts = new AtomicInteger();
+        AtomicInteger admitted = new AtomicInteger();
+        RecordingNamespace namespace = new RecordingNamespace();
+        namespace.answer(_ -> {
+            attempts.incrementAndGet();
+            if (!CallBatch.isActive()) {
+                WaitFree.refuse();
+            }
+            return new Stat(Samples.entry(ROOT, "f", 7), CallBatch.readVersion(timestamps::incrementAndGet));
+        });
+        Admission counting = new Admission() {
+            @Override
+            public void admitRequest() {
+                admitted.incrementAndGet();
+            }
+
+            @Override
+            public void refundRequest() {
+                admitted.decrementAndGet();
+            }
+
+            @Override
+            public Slot admitWatch() {
+                return () -> {};
+            }
+        };
+        try (Served served = new Served(namespace, options -> options, counting)) {
+            PipelineRequest.Builder message = PipelineRequest.newBuilder();
+            for (int id = 0; id < CallBatch.MAX_CALLS; id++) {
+                message.addCalls(Rpc.STAT.call(id, WirePaths.stat(MOUNT, EntryPath.of("/f"), Set.of(), 0)));
+            }
+            RawPipeline pipeline = served.pipeline();
+            pipeline.send(message.build());
+            for (int i = 0; i < CallBatch.MAX_CALLS; i++) {
+                PipelineReply reply = pipeline.reply();
+                assertEquals(1, reply.getStat().getVersion(), reply.toString());
+            }
+            assertEquals(CallBatch.MAX_CALLS + 1, attempts.get(), "the event loop tries only the first");
+            assertEquals(CallBatch.MAX_CALLS, admitted.get());
         }
     }
 

@@ -1,9 +1,11 @@
 package io.nokv.fsmeta.grpc;
 
 import io.grpc.CallOptions;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
@@ -27,8 +29,13 @@ public final class Served implements AutoCloseable {
     }
 
     public Served(Namespace namespace, UnaryOperator<GrpcServerOptions.Builder> change) {
-        server = FsmetaGrpcServer.start(namespace,
-                change.apply(GrpcServerOptions.defaults().toBuilder().port(0)).build());
+        this(namespace, change, Admission.ALL);
+    }
+
+    public Served(Namespace namespace, UnaryOperator<GrpcServerOptions.Builder> change, Admission admission) {
+        server = FsmetaGrpcServer.start(_ -> namespace, _ -> admission, Authenticator.NONE,
+                change.apply(GrpcServerOptions.defaults().toBuilder().port(0)).build(),
+                InsecureServerCredentials.create(), SlowCalls.NONE);
     }
 
     public NamespaceClientOptions options(boolean pipelined) {

@@ -76,6 +76,13 @@ public final class UserQuotas {
         }
 
         @Override
+        public void refundRequest() {
+            if (applies(quota.maxRequestsPerSecond())) {
+                paidAtNanos.addAndGet(-SECOND_NANOS / quota.maxRequestsPerSecond());
+            }
+        }
+
+        @Override
         public void admitRequest() {
             if (!applies(quota.maxRequestsPerSecond())) {
                 return;

@@ -161,7 +161,7 @@ final class ObservedSqlEngine implements SqlEngine {
                     : statements.begin(statement.sql(), options, this, () -> executor.cancel(statementId));
             SqlResult result;
             try {
-                result = executor.execute(statement, parameters, statementId, maxRows, admit(timeoutMillis));
+                result = executeAdmitted(statement, parameters, statementId, maxRows, admit(timeoutMillis));
             } catch (SqlFailure e) {
                 statements.end(running);
                 observer.ended(statement.sql(), options, System.nanoTime() - start, e);
@@ -171,11 +171,21 @@ final class ObservedSqlEngine implements SqlEngine {
                 throw e;
             }
             if (statement.returnsRows()) {
-                return new Rows(result, statement.sql(), options, running, start);
+                return new Rows(result, statement.sql(), options, account, running, start);
             }
             statements.end(running);
             observer.ended(statement.sql(), options, System.nanoTime() - start, null);
             return result;
+        }
+
+        private SqlResult executeAdmitted(PreparedSql statement, List<Object> parameters, long statementId,
+                long maxRows, long timeoutMillis) {
+            try {
+                return executor.execute(statement, parameters, statementId, maxRows, timeoutMillis);
+            } catch (WaitFree.WouldWait e) {
+                account.refundRequest();
+                throw e;
+            }
         }
 
         @Override
@@ -332,6 +342,7 @@ final class ObservedSqlEngine implements SqlEngine {
         private final String sql;
         private final SessionOptions options;
         /** Null for a brief statement. */
+        private final Admission admission;
         private final Statements.Running running;
         /** When the server began to work, unless the client is busy. */
         private long since;
@@ -339,7 +350,9 @@ final class ObservedSqlEngine implements SqlEngine {
         private long worked;
         private boolean ended;
 
-        Rows(SqlResult rows, String sql, SessionOptions options, Statements.Running running, long since) {
+        Rows(SqlResult rows, String sql, SessionOptions options, Admission admission, Statements.Running running,
+                long since) {
+            this.admission = admission;
             this.running = running;
             this.rows = rows;
             this.sql = sql;
@@ -369,6 +382,7 @@ final class ObservedSqlEngine implements SqlEngine {
                 throw e;
             } catch (WaitFree.WouldWait e) {
                 // The query is executed again, and counted then.
+                admission.refundRequest();
                 ended = true;
                 statements.end(running);
                 throw e;

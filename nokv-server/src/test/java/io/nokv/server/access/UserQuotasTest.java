@@ -58,6 +58,14 @@ class UserQuotasTest implements Clock {
     }
 
     @Test
+    void aRefundedRequestCostsNothing() {
+        request("ada", 4);
+        quotas.of("ada").refundRequest();
+        request("ada", 2);
+        assertEquals(List.of(250L), delaysMillis);
+    }
+
+    @Test
     void othersAreNotSlowedDown() {
         request("ada", 4);
         request("bob", 4);
