@@ -34,7 +34,7 @@ public enum IndexedColumn {
     public static byte[] encodeText(byte @Nullable [] text) {
         return text == null
                 ? new byte[]{ABSENT}
-                : new ByteWriter(text.length + 2).u8(PRESENT).raw(text).u8(0).toBytes();
+                : new ByteWriter(text.length + 2).u8(PRESENT).raw(text).u8(0).finish();
     }
 
     /** Returns the bytes after the last dot of a file's name, or null if the name has no extension. */

@@ -135,6 +135,19 @@ final class LargeIndexTest {
         assertEquals(names, names(0));
     }
 
+    /** The build seeks past inode rows for an index on names, and past the names of links for one on sizes. */
+    @Test
+    void hardLinksBehindManyOtherRowsGetTheirEntries() {
+        int links = 20;
+        for (int i = 0; i < links; i++) {
+            fs.link(fs.file(ROOT, "linked" + i, i), fs.mkdir(ROOT, "d" + i), "other");
+        }
+        fs.namespace().columnIndexes().create(MOUNT, "by_size", "files",
+                List.of(new ColumnIndex.Key(IndexedColumn.SIZE, false)));
+        createIndex();
+        assertEquals(FILES + 3 * links, names(0).size());
+    }
+
     @Test
     void anIngestionIntoARunOfDeletedRowsIsVisible() {
         createIndex();

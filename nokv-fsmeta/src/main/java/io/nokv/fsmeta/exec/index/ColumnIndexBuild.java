@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.exec.index;
 
+import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.Slice;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
@@ -16,6 +18,7 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.RowIngestion;
 import io.nokv.fsmeta.txn.Span;
@@ -25,7 +28,9 @@ import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -43,9 +48,16 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread.
  */
 final class ColumnIndexBuild {
-    private static final int MAX_PASS_BYTES = 32 << 20;
+    private static final int MAX_RUN_BYTES = 32 << 20;
+    /** The SSTables of different passes overlap, so only a large pass avoids compactions. */
+    private static final int MAX_INGESTED_RUNS = 32;
+    /** Bounds the time for which one ingestion takes a thread from flushes. */
+    private static final int MAX_INGESTED_BYTES = 64 << 20;
+    /** A pass steps over this many adjacent rows that cannot have entries, and seeks past the others. */
+    private static final int STEPS_BEFORE_SEEK = 8;
+    private static final int ROWS_PER_YIELD = 64;
     /** Bounds the time for which a pass holds its version, also if few rows have entries. */
-    private static final int MAX_PASS_ROWS = 1 << 22;
+    private static final int MAX_PASS_ROWS = 1 << 25;
     private static final int MAX_PASS_DIRECTORIES = 1 << 16;
     private static final int MAX_BATCH_ENTRIES = 8_192;
     private static final int MAX_BATCH_BYTES = 512 << 10;
@@ -108,7 +120,8 @@ final class ColumnIndexBuild {
         while (!host.shouldStop()) {
             // The open transaction keeps the deletions after its version from being collected.
             try (Txn snapshot = runner.begin();
-                    SortedEntries entries = new SortedEntries(ports.memory().operators(), MAX_PASS_BYTES)) {
+                    EntryRuns entries = new EntryRuns(ports, MAX_RUN_BYTES,
+                            runner.rowIngestion() == null ? 1 : MAX_INGESTED_RUNS)) {
                 MountRecord record = mounts.cachedState(snapshot, mount.mount(), mount.name()).record();
                 if (record.state() != Mount.State.ACTIVE || !record.indexes().contains(index.index())
                         || isComplete(snapshot)) {
@@ -125,11 +138,11 @@ final class ColumnIndexBuild {
     private final class Pass {
         private final View snapshot;
         private final NamespaceReads reads;
-        private final SortedEntries entries;
+        private final EntryRuns entries;
         private final List<Long> directories = new ArrayList<>();
         private int rowsRead;
 
-        Pass(View snapshot, SortedEntries entries) {
+        Pass(View snapshot, EntryRuns entries) {
             this.snapshot = snapshot;
             this.reads = new NamespaceReads(snapshot, mount.mount(), mount.name());
             this.entries = entries;
@@ -138,12 +151,13 @@ final class ColumnIndexBuild {
         /** Returns whether the pass has stored its progress. */
         boolean run() {
             byte[] next = read();
-            entries.sort();
             RowIngestion ingestion = runner.rowIngestion();
-            if (ingestion != null && entries.count() >= MIN_INGESTED_ENTRIES && !host.shouldStop()) {
-                // If the index is dropped meanwhile, this same worker deletes the rows afterwards.
-                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), entries.iterator(), EMPTY_ROW);
-            } else if (!writeEntries()) {
+            SortedEntries all = entries.inMemory();
+            if (ingestion != null && (all == null || all.count() >= MIN_INGESTED_ENTRIES)) {
+                if (!ingest(ingestion)) {
+                    return false;
+                }
+            } else if (!writeEntries(Objects.requireNonNull(all))) {
                 return false;
             }
             for (int from = 0; from < directories.size() && !host.shouldStop(); from += DIRECTORIES_PER_STEP) {
@@ -158,16 +172,29 @@ final class ColumnIndexBuild {
         /** Collects the entries of the next rows, and returns the first key that was not read. */
         private byte[] read() {
             try (View.Rows rows = snapshot.scan(progress(snapshot), end, false)) {
-                for (; rows.next(); rowsRead++) {
-                    ports.scheduler().makeWay();
-                    byte[] key = rows.key();
+                Slice key = new Slice();
+                RowKind ofLinks = index.hasEntryPerLink() ? RowKind.LINK_NAME : RowKind.INODE;
+                for (int passed = 0; rows.next(); rowsRead++) {
+                    if (rowsRead % ROWS_PER_YIELD == 0) {
+                        ports.scheduler().makeWay();
+                    }
                     if (rowsRead == rowsPerPass || directories.size() == MAX_PASS_DIRECTORIES || !entries.makeRoom()
                             || (rowsRead % MAX_BATCH_ENTRIES == 0 && host.shouldStop())) {
-                        return key;
+                        return rows.key();
                     }
-                    byte[] entry = entryOf(key, rows);
-                    if (entry != null) {
-                        entries.add(entry);
+                    rows.lendKey(key);
+                    int groupAt = key.from() + mountPrefix.length;
+                    ByteReader head = new ByteReader(key.array(), groupAt, key.to() - groupAt);
+                    head.orderedUnsigned();
+                    int letter = head.u8();
+                    if (letter == RowKind.DENTRY.letter() || letter == ofLinks.letter()) {
+                        passed = 0;
+                        byte[] entry = entryOf(Arrays.copyOfRange(key.array(), key.from(), key.to()), rows);
+                        if (entry != null) {
+                            entries.add(entry);
+                        }
+                    } else if (++passed % STEPS_BEFORE_SEEK == 0) {
+                        rows.skipTo(Bytes.prefixEnd(Arrays.copyOfRange(key.array(), key.from(), head.position())));
                     }
                 }
             }
@@ -175,9 +202,8 @@ final class ColumnIndexBuild {
         }
 
         private byte @Nullable [] entryOf(byte[] key, View.Rows rows) {
-            return switch (ColumnIndexRows.kindOf(key, mountPrefix)) {
-                case DENTRY -> {
-                    RowKey.Dentry at = (RowKey.Dentry) RowKey.parse(key);
+            return switch (RowKey.parse(key)) {
+                case RowKey.Dentry at -> {
                     DentryRecord dentry = NamespaceReads.decoded(key, rows.value(),
                             row -> DentryRecord.decode(row, at.parent()));
                     if (index.queuedInode(dentry) != 0) {
@@ -185,24 +211,32 @@ final class ColumnIndexBuild {
                     }
                     yield index.ofDentry(at, dentry);
                 }
-                case INODE -> !index.hasEntryPerLink()
-                        && NamespaceReads.decoded(key, rows.value(),
-                                InodeRecord::decode) instanceof InodeRecord.Whole whole
-                                        ? index.ofInode(((RowKey.Inode) RowKey.parse(key)).inode(), whole)
-                                        : null;
-                case LINK_NAME -> index.hasEntryPerLink() && RowKey.parse(key) instanceof RowKey.LinkName link
-                        ? index.ofLink(link, reads.requireWhole(link.inode()).record())
-                        : null;
+                case RowKey.Inode row ->
+                    index.ofInode(row.inode(), NamespaceReads.decoded(key, rows.value(), InodeRecord::decode));
+                case RowKey.LinkName link -> index.ofLink(link, reads.requireWhole(link.inode()).record());
                 case null, default -> null;
             };
         }
 
+        /** Returns false if the pass must be abandoned. If the index is dropped meanwhile, this same worker deletes the rows afterwards. */
+        private boolean ingest(RowIngestion ingestion) {
+            for (Iterator<byte[]> keys = entries.sorted(); keys.hasNext();) {
+                if (host.shouldStop()) {
+                    return false;
+                }
+                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()),
+                        EntryRuns.limit(keys, MAX_INGESTED_BYTES), EMPTY_ROW);
+            }
+            return true;
+        }
+
         /** Returns false if the pass must be abandoned. */
-        private boolean writeEntries() {
+        private boolean writeEntries(SortedEntries all) {
+            all.sort();
             Set<byte[]> conflicted = new TreeSet<>(Bytes.ORDER);
-            for (int from = 0; from < entries.count();) {
+            for (int from = 0; from < all.count();) {
                 long began = ports.clock().monotonicNanos();
-                List<byte[]> batch = entries.batch(from, entriesPerBatch, MAX_BATCH_BYTES);
+                List<byte[]> batch = all.batch(from, entriesPerBatch, MAX_BATCH_BYTES);
                 CommitOutcome outcome = host.shouldStop() ? null : commit(txn -> {
                     for (byte[] entry : batch) {
                         if (!conflicted.contains(entry)) {

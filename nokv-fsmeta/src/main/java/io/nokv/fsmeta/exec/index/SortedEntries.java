@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.index;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.spill.OffsetSort;
+import io.nokv.base.spill.SortedRuns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,6 +63,14 @@ final class SortedEntries implements AutoCloseable {
     /** Returns the keys, which must have been sorted. */
     Iterator<byte[]> iterator() {
         return IntStream.range(0, count).mapToObj(this::key).iterator();
+    }
+
+    /** Appends the keys, which must have been sorted, as one run. */
+    void writeRun(SortedRuns<byte[]> runs) {
+        for (int i = 0; i < count; i++) {
+            runs.append(keys.array(), offsets[i] + Integer.BYTES, keys.getInt(offsets[i]));
+        }
+        runs.endRun();
     }
 
     private byte[] key(int index) {
