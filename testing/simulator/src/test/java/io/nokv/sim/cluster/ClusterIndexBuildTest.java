@@ -17,6 +17,8 @@ import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.lsm.Range;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.sim.world.Knobs;
 import io.nokv.sim.world.World;
@@ -76,6 +78,8 @@ final class ClusterIndexBuildTest {
             cluster.split(middle);
             long other = cluster.awaitLeader(MountKeys.start()).process().id() % NODES + 1;
             cluster.lead(middle, other);
+            BackupLayers backups = new BackupLayers();
+            assertEquals(keys.size(), backUp(cluster, backups, span));
             History.Retention reader = cluster.on(other,
                     process -> process.runner().history().retain(process.runner().readVersion(), "reader"));
             cluster.on(1, process -> {
@@ -88,11 +92,13 @@ final class ClusterIndexBuildTest {
             Promise<SimCalls.Message> late = cluster.calls().holdNext(message -> message.isRequest(NodeCall.ERASE));
             reader.close();
             SimCalls.Message erasure = late.await();
+            assertEquals(keys.size() - keys.size() / 2, backUp(cluster, backups, span), "one of two regions is erased");
             proposedBytes[0] = 0;
             erasure.reset();
             cluster.await("the index is gone", () -> listed(cluster).isEmpty());
             assertEquals(0, keys(cluster, span).size());
             assertTrue(proposedBytes[0] < MANY_FILES, proposedBytes[0] + " bytes of Raft log");
+            assertEquals(0, backUp(cluster, backups, span));
 
             createIndex(cluster);
             erasure.release();
@@ -100,6 +106,14 @@ final class ClusterIndexBuildTest {
             cluster.lead(middle, other % NODES + 1);
             assertEquals(List.of(), cluster.on(1, process -> Fsck.findings(process.runner().latest(), 5)));
         });
+    }
+
+    /** Makes an incremental backup, and returns how many row versions it has in {@code span}. */
+    private static long backUp(SimulatedCluster cluster, BackupLayers backups, Span span) {
+        Range stored = VersionedKey.versionsBetween(span.from(), span.to());
+        return cluster.on(1, process -> backups.backUp(process.store(), 64 << 10)).slices().stream()
+                .flatMap(slice -> slice.load(backups).stream())
+                .filter(row -> !row.isChange() && stored.contains(row.key())).count();
     }
 
     private static void createIndex(SimulatedCluster cluster) {
