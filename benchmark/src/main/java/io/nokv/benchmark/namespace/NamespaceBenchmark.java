@@ -1,6 +1,7 @@
 package io.nokv.benchmark.namespace;
 
 import io.grpc.ManagedChannel;
+import io.nokv.benchmark.process.Quiet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +26,8 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     private static final double SPARE_FILES = 1.2;
     /** More clients stand for an application with many calls in flight, and may use virtual threads. */
     private static final int MAX_PLATFORM_CLIENTS = 64;
+    /** NoKV starts to fill its column cache two to four seconds after a load. */
+    private static final long BACKGROUND_DELAY_NANOS = 3_500_000_000L;
 
     @Option(names = "--targets", split = ",", defaultValue = "postgresql,hdfs,juicefs,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: a pipeline to the leader of three nodes with one region, follower: the same through another node, spread: a pipeline to one of three nodes that split and balance regions, onenode: a cluster of one node, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
     private List<String> targets;
@@ -191,12 +195,19 @@ public final class NamespaceBenchmark implements Callable<Integer> {
             for (int i = 0; i < clients; i++) {
                 sessions.add(target.open());
             }
-            Cell cell = Cell.measure(workload.title, target.name(), workload.clients(sessions, fixture, seed),
+            List<Workload.Client> loops = workload.clients(sessions, fixture, seed);
+            ServerCpu cpu = systems.cpuOf(target);
+            if (workload.removes() && warmUp > 0) {
+                // The background work after creating the files is no cost of removing them.
+                LockSupport.parkNanos(BACKGROUND_DELAY_NANOS);
+                Quiet.await(() -> (long) (1e3 * cpu.micros()));
+            }
+            Cell cell = Cell.measure(workload.title, target.name(), loops,
                     workload.limit(fixture), warmUp, seconds,
                     clients > MAX_PLATFORM_CLIENTS && onVirtualThreads.contains(target)
                             ? Thread.ofVirtual()
                             : Thread.ofPlatform(),
-                    systems.cpuOf(target));
+                    cpu);
             if (!workload.removes()) {
                 return cell;
             }

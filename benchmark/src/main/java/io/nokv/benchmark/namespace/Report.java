@@ -74,10 +74,11 @@ final class Report {
         StringBuilder out = new StringBuilder(
                 "workload\tclients\ttarget\toperations\tseconds\tper_second\tp50_us\tp99_us\tmax_us\tserver_cpu_us\n");
         for (Cell c : cells) {
-            out.append(String.format(Locale.ROOT, "%s\t%d\t%s\t%d\t%.3f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f%n", c.workload(),
-                    c.clients(),
-                    c.target(), c.operations(), c.seconds(), c.perSecond(), c.p50Micros(), c.p99Micros(),
-                    c.maxMicros(), c.cpuMicrosPerOperation()));
+            out.append(
+                    String.format(Locale.ROOT, "%s\t%d\t%s\t%.0f\t%.3f\t%.1f\t%.1f\t%.1f\t%.1f\t%.1f%n", c.workload(),
+                            c.clients(),
+                            c.target(), c.operations(), c.seconds(), c.perSecond(), c.p50Micros(), c.p99Micros(),
+                            c.maxMicros(), c.cpuMicrosPerOperation()));
         }
         return out.toString();
     }

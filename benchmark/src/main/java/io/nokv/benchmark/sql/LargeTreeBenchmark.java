@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ProcessCounters;
+import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;

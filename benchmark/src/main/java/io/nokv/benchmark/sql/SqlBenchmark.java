@@ -1,5 +1,6 @@
 package io.nokv.benchmark.sql;
 
+import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.release.PairedRounds;
 import io.nokv.benchmark.release.Release;

@@ -1,6 +1,7 @@
 package io.nokv.benchmark.sql;
 
 import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.testing.postgres.PostgresServer;

@@ -39,14 +39,20 @@ public final class TagBenchmark implements Callable<Integer> {
             .of(PostgresFiles.SETTINGS, Map.of("fsync", "on", "synchronous_commit", "on"))
             .flatMap(settings -> settings.entrySet().stream())
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    private static final String DATA = " WHERE path LIKE '/data/%' AND type = 'FILE'";
+    private static final String DATA = "/data";
+    /** Enough for a transaction that spills and stages its writes, as the measured one does. */
+    private static final int WARM_UP_FILES = 100_000;
 
-    private record Tagging(String name, String sql) {}
+    private record Tagging(String name, String sql) {
+        String below(String directory) {
+            return sql + " WHERE path LIKE '" + directory + "/%' AND type = 'FILE'";
+        }
+    }
 
     private static final List<Tagging> TAGGINGS = List.of(
             new Tagging("INSERT INTO xattrs",
-                    "INSERT INTO xattrs (inode, name, text) SELECT inode, 'user.split', 'train' FROM files" + DATA),
-            new Tagging("UPDATE files", "UPDATE files SET xattrs = xattrs || '{\"user.label\": \"cat\"}'" + DATA));
+                    "INSERT INTO xattrs (inode, name, text) SELECT inode, 'user.split', 'train' FROM files"),
+            new Tagging("UPDATE files", "UPDATE files SET xattrs = xattrs || '{\"user.label\": \"cat\"}'"));
 
     @Option(names = "--files", defaultValue = "1000000", description = "In directories of 1,000 files (default: ${DEFAULT-VALUE}).")
     private int files;
@@ -59,6 +65,9 @@ public final class TagBenchmark implements Callable<Integer> {
 
     @Option(names = "--seconds", defaultValue = "10", description = "How long other clients are measured before each statement (default: ${DEFAULT-VALUE}).")
     private int seconds;
+
+    @Option(names = "--warm-up", defaultValue = "6", description = "How often each system first runs the statements on other files, up to 100,000 each time. With 0, NoKV's time includes its JIT compiler (default: ${DEFAULT-VALUE}).")
+    private int warmUp;
 
     @Option(names = "--rate", defaultValue = "50", description = "Lookups per second, and as many creates (default: ${DEFAULT-VALUE}).")
     private int rate;
@@ -107,8 +116,19 @@ public final class TagBenchmark implements Callable<Integer> {
     }
 
     private void load(Statement statement) throws SQLException {
-        statement.execute("INSERT INTO files (path, size) SELECT '/data/shard-' || i / " + FILES_PER_DIRECTORY
-                + " || '/image-' || i || '.jpg', i FROM generate_series(0, " + (files - 1) + ") g(i)");
+        create(statement, DATA, files);
+        for (int round = 0; round < warmUp; round++) {
+            create(statement, "/warm-up-" + round, Math.min(files, WARM_UP_FILES));
+            for (Tagging tagging : TAGGINGS) {
+                statement.execute(tagging.below("/warm-up-" + round));
+            }
+        }
+    }
+
+    private static void create(Statement statement, String directory, int count) throws SQLException {
+        statement.execute(
+                "INSERT INTO files (path, size) SELECT '" + directory + "/shard-' || i / " + FILES_PER_DIRECTORY
+                        + " || '/image-' || i || '.jpg', i FROM generate_series(0, " + (count - 1) + ") g(i)");
     }
 
     /** @param process does the statement's work: NoKV's whole server, or PostgreSQL's backend without its background processes */
@@ -127,7 +147,7 @@ public final class TagBenchmark implements Callable<Integer> {
                 p99.add(period(clients));
                 Duration cpu = cpuTime(process);
                 long start = System.nanoTime();
-                long count = statement.executeLargeUpdate(tagging.sql);
+                long count = statement.executeLargeUpdate(tagging.below(DATA));
                 double elapsed = (System.nanoTime() - start) / 1e9;
                 p99.add(clients.stream().map(PacedClient::takeP99Millis).toList());
                 p99.add(awaitQuiet(clients, process));
