@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.api;
 
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -22,6 +24,11 @@ public final class FileName implements Comparable<FileName> {
     /** Returns the name in {@code array[from, to)}, with the same checks as {@link #of(byte[])}. */
     public static FileName ofRange(byte[] array, int from, int to) {
         return validated(Arrays.copyOfRange(array, from, to));
+    }
+
+    /** Reads a name that follows its length, with the same checks as {@link #of(byte[])}. */
+    public static FileName read(ByteReader in) {
+        return validated(in.bytes());
     }
 
     private static FileName validated(byte[] bytes) {
@@ -52,6 +59,11 @@ public final class FileName implements Comparable<FileName> {
 
     public byte[] bytes() {
         return bytes.clone();
+    }
+
+    /** Appends the bytes to {@code out}, and returns it. */
+    public ByteWriter writeTo(ByteWriter out) {
+        return out.raw(bytes);
     }
 
     public int length() {

@@ -253,12 +253,13 @@ final class Exchange<Q, R> {
             retries.unresolved().add(request);
         }
         if (OUTCOME.compareAndSet(this, null, value)) {
-            if (routed != null) {
-                routed.ended(value);
-            }
-            Thread parked = waiter;
-            if (parked != null) {
-                LockSupport.unpark(parked);
+            try {
+                if (routed != null) {
+                    routed.ended(value);
+                }
+            } finally {
+                // The caller parks without a timeout, because that costs a virtual thread a timer for each call.
+                LockSupport.unpark(waiter);
             }
             Runnable told = listener;
             if (told != null) {
@@ -273,7 +274,7 @@ final class Exchange<Q, R> {
     R await() {
         waiter = Thread.currentThread();
         while (outcome == null) {
-            LockSupport.parkNanos(this, RetryScheduler.WAKE_NANOS);
+            LockSupport.park(this);
             if (outcome == null && Thread.currentThread().isInterrupted()) {
                 abandon(Reason.CANCELLED, "interrupted while waiting for " + rpc.name());
             }

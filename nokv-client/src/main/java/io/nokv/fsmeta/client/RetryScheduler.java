@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The timer that sends the exchanges of one channel again, at the times that their {@link RetryState} chooses. Thread-safe. */
 final class RetryScheduler {
-    /** A waiting caller polls at least this often, in case its wake-up is lost with the event loop. */
-    static final long WAKE_NANOS = 1_000_000_000L;
-
     private final EventLoop loop;
     private final ManagedChannel channel;
     private final String target;

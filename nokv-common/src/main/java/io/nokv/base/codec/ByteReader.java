@@ -78,6 +78,11 @@ public final class ByteReader {
                 at += length;
                 return VarintWord.value(word, length);
             }
+            // A time in nanoseconds has nine bytes.
+            if (limit - at > VarintWord.BYTES && bytes[at + VarintWord.BYTES] >= 0) {
+                at += VarintWord.BYTES + 1;
+                return VarintWord.value(word, VarintWord.BYTES) | (long) bytes[at - 1] << 56;
+            }
         }
         return varintByBytes();
     }

@@ -55,6 +55,9 @@ public final class ByteWriter {
 
     /** LEB128, unsigned, 1 to 10 bytes. */
     public ByteWriter varint(long value) {
+        if ((value & ~0x7FL) == 0) {
+            return u8((int) value);
+        }
         ensure(varintBytes(value));
         byte[] out = buffer;
         int at = size;

@@ -234,7 +234,7 @@ public final class Keys {
     }
 
     public static byte[] dentry(long mount, long parent, FileName name) {
-        return start(mount, Inodes.group(parent), RowKind.DENTRY, name.length()).raw(name.bytes()).finish();
+        return name.writeTo(start(mount, Inodes.group(parent), RowKind.DENTRY, name.length())).finish();
     }
 
     /** The name in the key of a dentry whose kind prefix has {@code prefixBytes}. CORRUPTION when it is none. */

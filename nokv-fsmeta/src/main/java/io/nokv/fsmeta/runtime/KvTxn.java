@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction that can be committed. Holds the safe point until it ends. Not thread-safe. */
@@ -42,6 +43,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** The state of the transaction before an attempt to commit. */
     private record Attempt(int mark, Map<Long, Timestamp> required) {}
 
+    private record TopicCheck(Supplier<byte[]> key, long topic) {}
+
     private final TransactionalStore kv;
     /** Null unless a failed commit leaves the transaction open. */
     private @Nullable Attempt attempt;
@@ -56,8 +59,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** Null until the spilled writes are being staged. */
     private @Nullable LargeCommit large;
     /** The keys that the commit checks by their topics. */
-    private final List<byte[]> topicKeys = new ArrayList<>(0);
-    private final List<Long> keyTopics = new ArrayList<>(0);
+    private final List<TopicCheck> topicChecks = new ArrayList<>();
     /** The size up to which the transaction need not be measured. */
     private long allowedBytes;
 
@@ -94,18 +96,20 @@ final class KvTxn extends BufferedTxn implements Spillable {
     }
 
     @Override
-    public void checkByTopic(byte[] key, long topic) {
+    public void checkByTopic(Supplier<byte[]> key, long topic) {
         requireOpen();
-        WriteBuffer.Change own = buffer.get(key);
-        if (own != null && !own.isDiscarded()) {
-            return;
-        }
         // Staged writes have only one attempt to commit, so it cannot fall back from the topic to the key.
         if (large != null || kv.marks().last(topic).value() > version()) {
-            check(key);
+            checkUnlessWritten(key.get());
         } else {
-            topicKeys.add(key);
-            keyTopics.add(topic);
+            topicChecks.add(new TopicCheck(key, topic));
+        }
+    }
+
+    private void checkUnlessWritten(byte[] key) {
+        WriteBuffer.Change own = buffer.get(key);
+        if (own == null || own.isDiscarded()) {
+            check(key);
         }
     }
 
@@ -206,8 +210,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
         buffer.unstage();
         rollbackTo(failed.mark);
         resetRequired(failed.required);
-        topicKeys.clear();
-        keyTopics.clear();
+        topicChecks.clear();
         return true;
     }
 
@@ -292,9 +295,10 @@ final class KvTxn extends BufferedTxn implements Spillable {
         WriteSet writes = writes(withKeyTopics());
         kv.requireSpace(tolerated, () -> writes.keys().iterator());
         CommitAnswer answer = commit(writes);
-        if (answer instanceof CommitAnswer.Outdated(long topic) && keyTopics.contains(topic)) {
+        if (answer instanceof CommitAnswer.Outdated(long topic)
+                && topicChecks.stream().anyMatch(check -> check.topic == topic)) {
             // Many keys share a topic, so the announced change may have been of another key.
-            topicKeys.forEach(this::check);
+            topicChecks.forEach(check -> checkUnlessWritten(check.key.get()));
             answer = commit(writes(topics()));
         }
         return outcome(answer);
@@ -310,12 +314,12 @@ final class KvTxn extends BufferedTxn implements Spillable {
 
     private Topics withKeyTopics() {
         Topics own = topics();
-        if (keyTopics.isEmpty()) {
+        if (topicChecks.isEmpty()) {
             return own;
         }
         Map<Long, Timestamp> required = new TreeMap<>(own.required());
         Timestamp version = new Timestamp(version());
-        keyTopics.forEach(topic -> required.merge(topic, version, Timestamp::min));
+        topicChecks.forEach(check -> required.merge(check.topic, version, Timestamp::min));
         return new Topics(own.announced(), required);
     }
 

@@ -202,6 +202,9 @@ final class WriteBuffer implements BufferedWrites {
 
     /** As few deltas as do the same: a record that a transaction adds to ten thousand times has no more than one of a slot. */
     private static List<CounterRecord.Delta> joined(List<CounterRecord.Delta> first, List<CounterRecord.Delta> then) {
+        if (first.isEmpty() && haveDistinctSlots(then)) {
+            return List.copyOf(then);
+        }
         List<CounterRecord.Delta> all = new ArrayList<>(first.size() + then.size());
         all.addAll(first);
         for (CounterRecord.Delta delta : then) {
@@ -217,6 +220,14 @@ final class WriteBuffer implements BufferedWrites {
             }
         }
         return List.copyOf(all);
+    }
+
+    private static boolean haveDistinctSlots(List<CounterRecord.Delta> deltas) {
+        long slots = 0;
+        for (int i = 0; i < deltas.size(); i++) {
+            slots |= 1L << deltas.get(i).slot();
+        }
+        return Long.bitCount(slots) == deltas.size();
     }
 
     /** Returns the writes as they are now. Until the result is closed, the buffer must not be rolled back to an earlier mark. */

@@ -5,6 +5,7 @@ import io.nokv.base.memory.MemoryPool;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,9 +67,11 @@ public interface Txn extends View, AutoCloseable {
     /**
      * Has the effect of {@link #check} for a key whose every relevant change announces {@code topic}. While the topic is unchanged, the commit need
      * not latch or lock the key. Call it last before {@link #commit}; the key may have been staged.
+     *
+     * @param key is usually called only if the topic has changed
      */
-    default void checkByTopic(byte[] key, long topic) {
-        check(key);
+    default void checkByTopic(Supplier<byte[]> key, long topic) {
+        check(key.get());
     }
 
     /** Declares that the transaction adds data, so that its commit fails with NO_SPACE on a full disk. {@link #rollbackTo} does not undo it. */

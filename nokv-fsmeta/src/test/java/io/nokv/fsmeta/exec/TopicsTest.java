@@ -32,8 +32,8 @@ class TopicsTest {
                 Txn ofChanged = write(fs.runner, 1);
                 Txn ofOther = write(fs.runner, 2);
                 Txn announcing = write(fs.runner, 3)) {
-            ofChanged.checkByTopic(new byte[]{3}, TOPIC);
-            ofOther.checkByTopic(new byte[]{4}, TOPIC);
+            ofChanged.checkByTopic(() -> new byte[]{3}, TOPIC);
+            ofOther.checkByTopic(() -> new byte[]{4}, TOPIC);
             announcing.announce(TOPIC);
             assertInstanceOf(CommitOutcome.Committed.class, announcing.commit());
             assertInstanceOf(CommitOutcome.Conflict.class, ofChanged.commit());

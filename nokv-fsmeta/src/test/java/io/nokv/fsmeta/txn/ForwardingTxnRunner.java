@@ -212,7 +212,7 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
         }
 
         @Override
-        public void checkByTopic(byte[] key, long topic) {
+        public void checkByTopic(Supplier<byte[]> key, long topic) {
             txn.checkByTopic(key, topic);
         }
 

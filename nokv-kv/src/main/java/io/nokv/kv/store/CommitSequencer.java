@@ -29,6 +29,9 @@ import java.util.function.LongSupplier;
  * up to the first one that has no place in the log yet. Thread-safe.
  */
 public final class CommitSequencer {
+    /** Some tens of microseconds, which is longer than the usual turn of a commit. */
+    private static final int MAX_SPINS = 1_000;
+
     private final TimestampOracle oracle;
     private final Scheduler scheduler;
     private final LongSupplier durableSequence;
@@ -39,7 +42,8 @@ public final class CommitSequencer {
     /** Those that had no place when they came, in the same order; the first has none, unless nobody has looked since. */
     private final ArrayDeque<CommitSlot> unplaced = new ArrayDeque<>();
     private final ArrayDeque<Placement> waiting = new ArrayDeque<>();
-    private boolean placing;
+    /** Also read without the lock, as a hint. */
+    private volatile boolean placing;
     private final ArrayDeque<CommitSlot> announcements = new ArrayDeque<>();
     private boolean announcing;
     private volatile List<CommitListener> listeners = List.of();
@@ -78,6 +82,10 @@ public final class CommitSequencer {
      */
     public CommitSlot place(Annotation annotation, Function<Timestamp, WriteTicket> append) {
         Placement mine = new Placement(annotation, append, scheduler.promise());
+        // A task that parks here keeps its latches while others take its core. They then park too, and their batches fall apart.
+        for (int spins = 0; placing && spins < MAX_SPINS; spins++) {
+            Thread.onSpinWait();
+        }
         boolean first;
         guard.lock();
         try {

@@ -30,7 +30,8 @@ public final class PackedEntries {
     /** Appends an entry. Returns false if it is not the first and would exceed {@code maxBytes}; the page then ends before it. */
     public boolean add(Entry entry, int maxBytes) {
         Attributes a = entry.attributes();
-        out.bytes(entry.name().bytes()).signedVarint(a.inode() - previous.inode()).varint(a.type().code())
+        entry.name().writeTo(out.varint(entry.name().length())).signedVarint(a.inode() - previous.inode())
+                .varint(a.type().code())
                 .varint(Integer.toUnsignedLong(a.mode())).varint(Integer.toUnsignedLong(a.uid()))
                 .varint(Integer.toUnsignedLong(a.gid())).varint(a.linkCount()).varint(a.size()).varint(a.rdev())
                 .signedVarint(a.atimeNs() - previous.atimeNs()).signedVarint(a.mtimeNs() - previous.mtimeNs())
@@ -80,7 +81,7 @@ public final class PackedEntries {
         Attributes last = ZERO;
         try {
             while (in.remaining() > 0) {
-                FileName name = FileName.of(in.bytes());
+                FileName name = FileName.read(in);
                 last = readAttributes(in, facts, last);
                 entries.add(new Entry(directory, name, last));
             }

@@ -518,6 +518,7 @@ public final class Rpc<Q, R> {
             RESTORE_TABLES, CHECK_DATABASE, PIPELINE);
 
     private final MethodDescriptor<Q, R> method;
+    private final String name;
     private final Kind kind;
     private final int maxItems;
     private final CallCase callCase;
@@ -532,6 +533,7 @@ public final class Rpc<Q, R> {
             ReplyCase replyCase, BiFunction<PipelineReply.Builder, R, PipelineReply.Builder> putReply,
             Function<PipelineReply, R> reply) {
         this.method = method;
+        this.name = method.getBareMethodName();
         this.kind = kind;
         this.maxItems = maxItems;
         this.callCase = callCase;
@@ -563,7 +565,7 @@ public final class Rpc<Q, R> {
 
     /** As in the service definition: {@code "Lookup"}. */
     public String name() {
-        return method.getBareMethodName();
+        return name;
     }
 
     public MethodDescriptor<Q, R> method() {

@@ -55,7 +55,7 @@ public final class ChangeSet {
     public final long nowNs;
     public final UsageChanges usage = new UsageChanges();
     public final PendingDeltas totals;
-    private final Map<String, MountChanges> mounts = new LinkedHashMap<>();
+    private final Map<String, MountChanges> mounts = LinkedHashMap.newLinkedHashMap(1);
     private PendingEvents events;
     /** Whether changes produce no events. */
     private boolean silent;

@@ -49,8 +49,8 @@ public final class Effects {
     }
 
     private final MountChanges m;
-    private final Map<Long, OnDirectory> directories = new LinkedHashMap<>();
-    private final Map<Long, OnScope> scopes = new LinkedHashMap<>();
+    private final Map<Long, OnDirectory> directories = LinkedHashMap.newLinkedHashMap(2);
+    private final Map<Long, OnScope> scopes = LinkedHashMap.newLinkedHashMap(1);
 
     public Effects(MountChanges m) {
         this.m = m;

@@ -176,6 +176,6 @@ public final class PathDependencies {
             return;
         }
         rows.forEach(txn::check);
-        ancestors.forEach(ancestor -> txn.checkByTopic(ancestor.key(), ancestor.topic()));
+        ancestors.forEach(ancestor -> txn.checkByTopic(ancestor::key, ancestor.topic()));
     }
 }

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.record.DentryRecord;
+import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
@@ -36,8 +37,10 @@ final class RenamePrimitive {
 
     /** @param subtree whether only a directory may move */
     static MutationResult apply(MountChanges m, Mutation.Rename r, boolean subtree) {
-        m.reads.requireDirectory(r.fromParent());
-        m.reads.requireDirectory(r.toParent());
+        DirectoryState source = m.reads.requireDirectory(r.fromParent()).state();
+        DirectoryState target = r.toParent() == r.fromParent()
+                ? source
+                : m.reads.requireDirectory(r.toParent()).state();
         Found from = m.reads.requireDentry(r.fromParent(), r.fromName());
         if (subtree && !from.isDirectory()) {
             throw new NamespaceException(Reason.NOT_A_DIRECTORY,
@@ -72,7 +75,7 @@ final class RenamePrimitive {
         move(m, effects, from, r.toParent(), r.toName(), to == null, true);
         went(m, from, r.toParent(), r.toName());
         came(m, from, r.toParent(), r.toName());
-        effects.write();
+        effects.knowing(r.fromParent(), source).knowing(r.toParent(), target).write();
         return new MutationResult(0, m.reads.lookup(r.toParent(), r.toName()), replaced, inodeRemoved);
     }
 

@@ -98,7 +98,7 @@ public final class Anchors {
                 listing = new Listing(key, row.version());
                 known.put(anchor, listing);
             }
-            txn.checkByTopic(listing.key, topic);
+            txn.checkByTopic(listing::key, topic);
         }
     }
 

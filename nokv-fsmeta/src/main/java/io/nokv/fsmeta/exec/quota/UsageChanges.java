@@ -55,11 +55,11 @@ public final class UsageChanges {
 
     private record Undo(Scope scope, Change before) {}
 
-    private final Map<Scope, Change> changes = new LinkedHashMap<>();
+    private final Map<Scope, Change> changes = LinkedHashMap.newLinkedHashMap(1);
     private final List<Undo> undo = new ArrayList<>();
 
     /** By mount, a directory in the region that the transaction is expected to commit in. */
-    private final Map<Long, Long> homes = new HashMap<>();
+    private final Map<Long, Long> homes = HashMap.newHashMap(1);
     /** Rows and sums that were read at the transaction's version. */
     private final Map<RowKey.Counter, Optional<UsageCounter>> counters = new HashMap<>();
     private final Map<Scope, Usage> committed = new HashMap<>();
@@ -225,7 +225,7 @@ public final class UsageChanges {
 
     /** The changes of one mount by scope. */
     public Map<Long, Change> in(long mount) {
-        Map<Long, Change> found = new LinkedHashMap<>();
+        Map<Long, Change> found = LinkedHashMap.newLinkedHashMap(1);
         changes.forEach((scope, change) -> {
             if (scope.mount == mount) {
                 found.put(scope.directory, change);

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.read;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
+import io.nokv.base.codec.Slice;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
@@ -49,13 +50,17 @@ public final class DirectoryListing {
         List<Found> dentries = new ArrayList<>(Math.min(limit, Limits.BATCH));
         boolean more = false;
         KeyValues run = null;
+        Slice key = new Slice();
+        Slice value = new Slice();
         try (View.Rows rows = reads.view.scan(from, end, false)) {
             while (rows.next()) {
                 if (dentries.size() == limit) {
                     more = true;
                     break;
                 }
-                dentries.add(decode(directory, prefix, rows.key(), rows.value(), rows.version()));
+                rows.lendKey(key);
+                rows.lendValue(value);
+                dentries.add(decode(directory, prefix, key, value, rows));
                 if (dentries.size() >= SINGLE_ROWS) {
                     run = run == null ? new KeyValues(RUN_ROWS) : run;
                     run.clear(limit - dentries.size());
@@ -75,6 +80,18 @@ public final class DirectoryListing {
     private static Found decode(long directory, byte[] prefix, byte[] key, byte[] value, long version) {
         return new Found(directory, Keys.nameOfDentry(key, prefix.length),
                 NamespaceReads.decoded(key, value, v -> DentryRecord.decode(v, directory)), version);
+    }
+
+    private static Found decode(long directory, byte[] prefix, Slice key, Slice value, View.Rows rows) {
+        try {
+            return new Found(directory, FileName.ofRange(key.array(), key.from() + prefix.length, key.to()),
+                    DentryRecord.decode(new ByteReader(value.array(), value.from(), value.to() - value.from()),
+                            directory),
+                    rows.version());
+        } catch (NokvException | NamespaceException _) {
+            // Decodes the damaged row again, so that the error names its key.
+            return decode(directory, prefix, rows.key(), rows.value(), rows.version());
+        }
     }
 
     private static Found decode(long directory, byte[] prefix, KeyValues run, int i) {

@@ -167,22 +167,17 @@ public final class PathWalk {
 
     /** Puts the components of {@code path} before what is left to walk. */
     private void push(byte[] path) {
-        List<byte[]> components = new ArrayList<>();
-        int from = 0;
-        for (int i = 0; i <= path.length; i++) {
-            if (i == path.length || path[i] == '/') {
-                if (i > from) {
-                    components.add(Arrays.copyOfRange(path, from, i));
+        for (int i = path.length - 1, to = path.length; i >= -1; i--) {
+            if (i < 0 || path[i] == '/') {
+                if (to > i + 1) {
+                    rest.addFirst(Arrays.copyOfRange(path, i + 1, to));
                 }
-                from = i + 1;
+                to = i;
             }
         }
-        if (components.size() + rest.size() > NamespaceLimits.MAX_PATH_COMPONENTS) {
+        if (rest.size() > NamespaceLimits.MAX_PATH_COMPONENTS) {
             throw refuse(Reason.PATH_TOO_LONG, "the path has more than " + NamespaceLimits.MAX_PATH_COMPONENTS
                     + " components");
-        }
-        for (int i = components.size() - 1; i >= 0; i--) {
-            rest.addFirst(components.get(i));
         }
     }
 

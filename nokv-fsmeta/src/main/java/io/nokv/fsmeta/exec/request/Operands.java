@@ -76,7 +76,8 @@ record Operands(Operand source, @Nullable Operand destination) {
         source.check();
         if (destination != null) {
             destination.check();
-        } else if (change.toPath() != null || change.conditions().stream().anyMatch(Condition::isOfDestination)) {
+        } else if (change.toPath() != null || (!change.conditions().isEmpty()
+                && change.conditions().stream().anyMatch(Condition::isOfDestination))) {
             throw invalid("only a rename or a link can have a destination path or a condition on its destination");
         }
         NewInode parents = change.parents();
