@@ -1,5 +1,6 @@
 package io.nokv.base.port;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -35,6 +36,9 @@ public interface Scheduler {
 
     /** Lets other runnable tasks go first. A task of {@link #execute} is never preempted, so a loop that may never wait must call this. */
     default void yieldToOthers() {}
+
+    /** Keeps the core for at most some tens of microseconds while {@code isBusy} holds, because that can save parking. It may return at once. */
+    default void spinWhile(BooleanSupplier isBusy) {}
 
     /** Returns false if long work on the calling thread would hold up other tasks, so that it belongs in {@link #executeLong}. */
     default boolean mayWorkLong() {

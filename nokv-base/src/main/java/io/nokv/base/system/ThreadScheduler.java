@@ -17,6 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
  * the timers. {@link #close()} stops timers and pool; flows end by themselves, at the latest when they want to wait for a time.
  */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
+    private static final int MAX_SPINS = 1_000;
+
     private final ExecutorService pool;
     private final ScheduledThreadPoolExecutor timers;
     private final LongThreads longThreads;
@@ -103,6 +106,13 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     @Override
     public void makeWay() {
         LongThreads.makeWay();
+    }
+
+    @Override
+    public void spinWhile(BooleanSupplier isBusy) {
+        for (int spins = 0; spins < MAX_SPINS && isBusy.getAsBoolean(); spins++) {
+            Thread.onSpinWait();
+        }
     }
 
     @Override

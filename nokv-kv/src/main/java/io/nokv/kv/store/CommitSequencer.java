@@ -29,9 +29,6 @@ import java.util.function.LongSupplier;
  * up to the first one that has no place in the log yet. Thread-safe.
  */
 public final class CommitSequencer {
-    /** Some tens of microseconds, which is longer than the usual turn of a commit. */
-    private static final int MAX_SPINS = 1_000;
-
     private final TimestampOracle oracle;
     private final Scheduler scheduler;
     private final LongSupplier durableSequence;
@@ -83,8 +80,8 @@ public final class CommitSequencer {
     public CommitSlot place(Annotation annotation, Function<Timestamp, WriteTicket> append) {
         Placement mine = new Placement(annotation, append, scheduler.promise());
         // A task that parks here keeps its latches while others take its core. They then park too, and their batches fall apart.
-        for (int spins = 0; placing && spins < MAX_SPINS; spins++) {
-            Thread.onSpinWait();
+        if (placing) {
+            scheduler.spinWhile(() -> placing);
         }
         boolean first;
         guard.lock();
