@@ -182,10 +182,10 @@ public final class NamespaceBenchmark implements Callable<Integer> {
 
     private static void note(Map<String, List<Cell>> cells, Cell cell) {
         cells.computeIfAbsent(cell.target(), _ -> new ArrayList<>()).add(cell);
-        System.err.printf("%-42s %3d clients  %-12s %,12.0f/s  p50 %,.0f us  p99 %,.0f us  server CPU %,.0f us%n",
-                cell.workload(),
-                cell.clients(),
-                cell.target(), cell.perSecond(), cell.p50Micros(), cell.p99Micros(), cell.cpuMicrosPerOperation());
+        double cpu = cell.cpuMicrosPerOperation();
+        System.err.printf("%-42s %3d clients  %-12s %,12.0f/s  p50 %,.0f us  p99 %,.0f us%s%n", cell.workload(),
+                cell.clients(), cell.target(), cell.perSecond(), cell.p50Micros(), cell.p99Micros(),
+                Double.isNaN(cpu) ? "" : "  server CPU %,.0f us".formatted(cpu));
     }
 
     private Cell run(Systems systems, Workload workload, Target target, Fixture fixture, int clients, double warmUp,
