@@ -32,13 +32,14 @@ public final class DataDirectory {
     /** Is there while a backup is being restored into the directory. */
     private static final String FILLING = "nokv.restoring";
 
-    private static final String FORMAT = "nokv 5\n";
+    private static final String FORMAT = "nokv 6\n";
     /** Of a node of a cluster. */
-    private static final String NODE_FORMAT = "nokv 5 node\n";
+    private static final String NODE_FORMAT = "nokv 6 node\n";
     /** Rows of the earlier layouts are read as they are, or converted; programs that know only those would not understand what is written now. */
-    private static final List<String> FORMATS = List.of(FORMAT, "nokv 4\n", "nokv 3\n", "nokv 2\n", "nokv 1\n");
-    private static final List<String> NODE_FORMATS = List.of(NODE_FORMAT, "nokv 4 node\n", "nokv 3 node\n",
-            "nokv 2 node\n");
+    private static final List<String> FORMATS = List.of(FORMAT, "nokv 5\n", "nokv 4\n", "nokv 3\n", "nokv 2\n",
+            "nokv 1\n");
+    private static final List<String> NODE_FORMATS = List.of(NODE_FORMAT, "nokv 5 node\n", "nokv 4 node\n",
+            "nokv 3 node\n", "nokv 2 node\n");
 
     private DataDirectory() {}
 
@@ -182,7 +183,9 @@ public final class DataDirectory {
     /** Returns whether the directory holds a database or a node whose rows need no migration: one of format 3 or later. */
     public static boolean needsNoMigration(Path directory) {
         try {
-            return List.of(FORMAT, NODE_FORMAT, "nokv 4\n", "nokv 4 node\n", "nokv 3\n", "nokv 3 node\n")
+            return List
+                    .of(FORMAT, NODE_FORMAT, "nokv 5\n", "nokv 5 node\n", "nokv 4\n", "nokv 4 node\n", "nokv 3\n",
+                            "nokv 3 node\n")
                     .contains(Files.readString(directory.resolve(FORMAT_FILE)));
         } catch (IOException _) {
             return false;
