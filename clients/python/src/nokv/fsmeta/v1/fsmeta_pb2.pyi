@@ -1493,23 +1493,33 @@ class LookupResponse(_message.Message):
     def __init__(self, entry: _Optional[_Union[EntryInfo, _Mapping]] = ...) -> None: ...
 
 class MergeDraftRequest(_message.Message):
-    __slots__ = ["draft", "dry_run", "mount", "version", "winner"]
+    __slots__ = ["author", "checked_draft", "draft", "dry_run", "if_unchanged", "label", "message", "mount", "version", "winner"]
     class Winner(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
         __slots__ = []
+    AUTHOR_FIELD_NUMBER: _ClassVar[int]
+    CHECKED_DRAFT_FIELD_NUMBER: _ClassVar[int]
     DRAFT_FIELD_NUMBER: _ClassVar[int]
     DRY_RUN_FIELD_NUMBER: _ClassVar[int]
+    IF_UNCHANGED_FIELD_NUMBER: _ClassVar[int]
+    LABEL_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     WINNER_DRAFT: MergeDraftRequest.Winner
     WINNER_FIELD_NUMBER: _ClassVar[int]
     WINNER_ORIGIN: MergeDraftRequest.Winner
     WINNER_UNSPECIFIED: MergeDraftRequest.Winner
+    author: str
+    checked_draft: int
     draft: int
     dry_run: bool
+    if_unchanged: bool
+    label: str
+    message: str
     mount: str
     version: int
     winner: MergeDraftRequest.Winner
-    def __init__(self, mount: _Optional[str] = ..., draft: _Optional[int] = ..., version: _Optional[int] = ..., winner: _Optional[_Union[MergeDraftRequest.Winner, str]] = ..., dry_run: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., draft: _Optional[int] = ..., version: _Optional[int] = ..., winner: _Optional[_Union[MergeDraftRequest.Winner, str]] = ..., dry_run: bool = ..., if_unchanged: bool = ..., label: _Optional[str] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., checked_draft: _Optional[int] = ...) -> None: ...
 
 class MergeDraftResponse(_message.Message):
     __slots__ = ["changes", "commit_version", "conflicts", "done", "draft_version", "merged"]

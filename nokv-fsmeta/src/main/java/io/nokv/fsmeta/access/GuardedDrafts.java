@@ -36,6 +36,9 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         long origin = get(mount, draft).origin();
         if (options.dryRun()) {
             guard.requireSeen(mount, origin, 0);
+            if (options.label() != null) {
+                guard.requireWrite(mount, origin);
+            }
             return all.drafts().merge(mount, draft, seen, progress);
         }
         LongConsumer checked = guard.whileWritableInOneCommit(mount, origin, progress);

@@ -41,6 +41,7 @@ import io.nokv.fsmeta.exec.request.EarlierAnswers;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
+import io.nokv.fsmeta.exec.snapshot.CommitLabels;
 import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.exec.snapshot.RestoreJobs;
 import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
@@ -165,7 +166,8 @@ final class NamespaceParts {
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
-        merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons);
+        merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons,
+                new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led));
         DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);
         storedHolds = new StoredHolds(runner, mounts, journalWorker, restores);
         horizons = changeSets.horizons;

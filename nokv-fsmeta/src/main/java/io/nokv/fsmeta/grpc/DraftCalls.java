@@ -77,7 +77,8 @@ record DraftCalls(Namespace namespace) {
     }
 
     void merge(MergeDraftRequest request, AnswerStream.Outlet<MergeDraftResponse> to) {
-        MergeResult result = namespace.drafts().merge(WireRequests.mount(request.getMount()), request.getDraft(),
+        MergeResult result = namespace.drafts().merge(WireRequests.mount(request.getMount()),
+                request.getCheckedDraft() != 0 ? request.getCheckedDraft() : request.getDraft(),
                 WireDrafts.options(request),
                 reporting(to, changes -> MergeDraftResponse.newBuilder().setChanges(changes).build()));
         MergeDraftResponse.Builder message = MergeDraftResponse.newBuilder();

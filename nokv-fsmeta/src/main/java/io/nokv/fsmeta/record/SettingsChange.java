@@ -36,8 +36,9 @@ public sealed interface SettingsChange {
             case RowKey.MountState m when value != null -> new MountChanged(m.mount(), MountRecord.decode(value));
             case RowKey.Quota q ->
                 new QuotaChanged(q.mount(), q.scope(), value == null ? null : QuotaRecord.decode(value));
-            case RowKey.Snapshot s -> new SnapshotChanged(s.mount(), s.root(), s.version(),
-                    value == null ? null : SnapshotRecord.decode(value));
+            case RowKey.Snapshot s when s.version() != SnapshotRecord.OWN_COMMIT ->
+                new SnapshotChanged(s.mount(), s.root(), s.version(),
+                        value == null ? null : SnapshotRecord.decode(value));
             default -> null;
         };
     }

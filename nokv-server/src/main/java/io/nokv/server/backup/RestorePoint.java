@@ -6,6 +6,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.kv.backup.Rewind;
 import io.nokv.server.database.BackupCatalog;
 import java.time.Instant;
@@ -191,7 +192,8 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
     private static boolean isExempt(byte[] key, long oldestVersion) {
         return Bytes.startsWith(key, ContentKeys.holds()) || Arrays.equals(key, Keys.restore())
                 || (Bytes.startsWith(key, Keys.mountPrefix(Keys.SYSTEM_MOUNT))
-                        && RowKey.parse(key) instanceof RowKey.Snapshot snapshot && snapshot.version() < oldestVersion);
+                        && RowKey.parse(key) instanceof RowKey.Snapshot snapshot
+                        && snapshot.version() != SnapshotRecord.OWN_COMMIT && snapshot.version() < oldestVersion);
     }
 
     /** Returns the version that the restore shows. */

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.grpc.wire;
 
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions;
@@ -46,7 +47,20 @@ public final class WireDrafts {
     }
 
     public static MergeDraftRequest request(String mount, long draft, MergeOptions options) {
-        return MergeDraftRequest.newBuilder().setMount(mount).setDraft(draft).setVersion(options.version())
+        MergeDraftRequest.Builder request = MergeDraftRequest.newBuilder();
+        CommitLabel label = options.label();
+        if (label != null) {
+            if (label.name().isEmpty()) {
+                throw new NamespaceException(Reason.INVALID_ARGUMENT, "the label of a merge must not be empty");
+            }
+            request.setLabel(label.name()).setMessage(label.message()).setAuthor(label.author());
+        }
+        if (label != null || options.requiresUnchangedOrigin()) {
+            request.setCheckedDraft(draft);
+        } else {
+            request.setDraft(draft);
+        }
+        return request.setMount(mount).setIfUnchanged(options.requiresUnchangedOrigin()).setVersion(options.version())
                 .setWinner(winner(options.winner())).setDryRun(options.dryRun()).build();
     }
 
@@ -67,6 +81,9 @@ public final class WireDrafts {
             case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the field winner of the merge request has the unknown value " + request.getWinnerValue());
         };
-        return new MergeOptions(request.getVersion(), winner, request.getDryRun());
+        return new MergeOptions(request.getVersion(), winner, request.getDryRun(), request.getIfUnchanged(),
+                request.getLabel().isEmpty() && request.getMessage().isEmpty()
+                        ? null
+                        : new CommitLabel(request.getLabel(), request.getMessage(), request.getAuthor()));
     }
 }

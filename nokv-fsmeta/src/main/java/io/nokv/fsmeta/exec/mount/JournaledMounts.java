@@ -11,6 +11,7 @@ import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.JournalSettings;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -96,7 +97,8 @@ public final class JournaledMounts {
 
     private static boolean isRecorded(byte[] key) {
         return Bytes.startsWith(key, REGISTRY) && switch (RowKey.parse(key)) {
-            case RowKey.User _,RowKey.Quota _,RowKey.Snapshot _,RowKey.View _ -> true;
+            case RowKey.User _,RowKey.Quota _,RowKey.View _ -> true;
+            case RowKey.Snapshot snapshot -> snapshot.version() != SnapshotRecord.OWN_COMMIT;
             default -> false;
         };
     }

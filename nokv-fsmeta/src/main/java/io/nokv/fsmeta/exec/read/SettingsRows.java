@@ -72,9 +72,21 @@ public final class SettingsRows {
     public static SortedMap<RowKey.Snapshot, SnapshotRecord> snapshots(View view, long mount) {
         SortedMap<RowKey.Snapshot, SnapshotRecord> snapshots = new TreeMap<>(
                 Comparator.comparingLong(RowKey.Snapshot::root).thenComparingLong(RowKey.Snapshot::version));
-        scan(view, mount, RowKind.SNAPSHOT, (key, value) -> snapshots.put((RowKey.Snapshot) RowKey.parse(key),
-                NamespaceReads.decoded(key, value, SnapshotRecord::decode)));
+        scan(view, mount, RowKind.SNAPSHOT, (key, value) -> {
+            RowKey.Snapshot at = snapshotOf(view, key);
+            if (at.version() != SnapshotRecord.OWN_COMMIT) {
+                snapshots.put(at, NamespaceReads.decoded(key, value, SnapshotRecord::decode));
+            }
+        });
         return snapshots;
+    }
+
+    /** Returns the snapshot that a row stands for. Its version is {@link SnapshotRecord#OWN_COMMIT} only if the row is not committed yet. */
+    public static RowKey.Snapshot snapshotOf(View view, byte[] key) {
+        RowKey.Snapshot at = (RowKey.Snapshot) RowKey.parse(key);
+        return at.version() == SnapshotRecord.OWN_COMMIT
+                ? new RowKey.Snapshot(at.mount(), at.root(), view.versionOf(key))
+                : at;
     }
 
     private static void scan(View view, long mount, RowKind kind, BiConsumer<byte[], byte[]> each) {

@@ -44,8 +44,18 @@ final class FixedLabels {
      * @throws NamespaceException ALREADY_EXISTS
      */
     void claim(Txn txn, NamespaceReads reads, long root, String label, boolean isFixed) {
+        requireFree(reads, root, label, isFixed);
+        Topic.SNAPSHOT_LABELS.announce(txn, reads.mount);
+        if (isFixed) {
+            Topic.FIXED_SNAPSHOTS.announce(txn, reads.mount);
+        }
+        txn.requireUnchanged((isFixed ? Topic.SNAPSHOT_LABELS : Topic.FIXED_SNAPSHOTS).of(reads.mount), txn.version());
+    }
+
+    /** Fails with ALREADY_EXISTS unless a new snapshot may take a label. */
+    void requireFree(NamespaceReads reads, long root, String label, boolean isFixed) {
         List<SnapshotInfo> rivals = isFixed
-                ? SnapshotInfo.labelled(Snapshots.list(txn, reads.mount, reads.mountName), label)
+                ? SnapshotInfo.labelled(Snapshots.list(reads.view, reads.mount, reads.mountName), label)
                 : fixed(reads, label);
         for (SnapshotInfo rival : rivals) {
             if (isRelated(reads, root, rival)) {
@@ -54,11 +64,6 @@ final class FixedLabels {
                         + ", which is of this directory, an ancestor or a descendant; choose another label");
             }
         }
-        Topic.SNAPSHOT_LABELS.announce(txn, reads.mount);
-        if (isFixed) {
-            Topic.FIXED_SNAPSHOTS.announce(txn, reads.mount);
-        }
-        txn.requireUnchanged((isFixed ? Topic.SNAPSHOT_LABELS : Topic.FIXED_SNAPSHOTS).of(reads.mount), txn.version());
     }
 
     private boolean isRelated(NamespaceReads now, long root, SnapshotInfo rival) {

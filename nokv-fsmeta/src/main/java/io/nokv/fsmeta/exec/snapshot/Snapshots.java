@@ -31,6 +31,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -51,7 +52,7 @@ public final class Snapshots {
     private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
-    private final FixedLabels labels;
+    final FixedLabels labels;
 
     public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led) {
         this.runner = runner;
@@ -88,10 +89,11 @@ public final class Snapshots {
         try (View.Rows rows = view.scan(Keys.snapshot(mount, root, 0), Keys.snapshot(mount, root, Long.MAX_VALUE),
                 false)) {
             while (rows.next()) {
-                found.add(info(name, root, ((RowKey.Snapshot) RowKey.parse(rows.key())).version(),
+                found.add(info(name, root, SettingsRows.snapshotOf(view, rows.key()).version(),
                         NamespaceReads.decoded(rows.key(), rows.value(), SnapshotRecord::decode)));
             }
         }
+        found.sort(Comparator.comparingLong(SnapshotInfo::readVersion));
         return found;
     }
 
@@ -145,20 +147,8 @@ public final class Snapshots {
     /** See {@link io.nokv.fsmeta.api.Namespace#createFixedSnapshot}. It reads the mount's snapshots and the directory's ancestors, but not its tree. */
     public SnapshotInfo publishFixed(Horizons horizons, String name, long root, String label, String message,
             String author, boolean keepExisting) {
-        requireText("label", label, Limits.MAX_LABEL_BYTES);
-        requireText("message", message, SnapshotInfo.Fixed.MAX_MESSAGE_BYTES);
-        requireText("author", author, SnapshotInfo.Fixed.MAX_AUTHOR_BYTES);
-        if (label.isEmpty() || LabelResolver.literalVersion(label) != 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a fixed snapshot needs a label that is not empty and not a version number, such as v1");
-        } else if ((label + message + author).indexOf('\0') >= 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the label, message and author of a fixed snapshot must not contain NUL");
-        }
+        requireFixedTexts(label, message, author);
         runner.requireFormat(5, "a fixed snapshot");
-        Actor actor = CallContext.current().actor();
-        String user = actor == null ? "" : Principals.name(actor.principal());
-        long owner = CallContext.current().actorId();
         runner.awaitDurable();
         return attempts.runContended(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);
@@ -169,19 +159,39 @@ public final class Snapshots {
                     return existing;
                 }
             }
-            if (reads.rootOf(root) != Namespace.ROOT_INODE) {
-                throw new NamespaceException(Reason.NOT_FOUND, "cannot create a fixed snapshot of directory " + root
-                        + " of mount " + name + ": it has been removed; restore it from the trash first");
-            }
-            labels.claim(txn, reads, root, label, true);
-            txn.addsData();
+            SnapshotRecord record = claimFixed(txn, reads, root, label, message, author);
             long version = txn.version();
             horizons.pinTree(txn, reads, version, root);
-            SnapshotRecord record = new SnapshotRecord(label, expiry.startMillis(txn), owner, 0, false, false,
-                    new SnapshotInfo.Fixed(EntryPath.of(reads.pathOf(root)), message, user.isEmpty() ? author : user));
             txn.insert(Keys.snapshot(reads.mount, root, version), record.encode());
             return info(name, root, version, record);
         }).value();
+    }
+
+    static void requireFixedTexts(String label, String message, String author) {
+        requireText("label", label, Limits.MAX_LABEL_BYTES);
+        requireText("message", message, SnapshotInfo.Fixed.MAX_MESSAGE_BYTES);
+        requireText("author", author, SnapshotInfo.Fixed.MAX_AUTHOR_BYTES);
+        if (label.isEmpty() || LabelResolver.literalVersion(label) != 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a fixed snapshot needs a label that is not empty and not a version number, such as v1");
+        } else if ((label + message + author).indexOf('\0') >= 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the label, message and author of a fixed snapshot must not contain NUL");
+        }
+    }
+
+    /** Claims the label of a new fixed snapshot, and returns the row to store. */
+    SnapshotRecord claimFixed(Txn txn, NamespaceReads reads, long root, String label, String message, String author) {
+        if (reads.rootOf(root) != Namespace.ROOT_INODE) {
+            throw new NamespaceException(Reason.NOT_FOUND, "cannot create a fixed snapshot of directory " + root
+                    + " of mount " + reads.mountName + ": it has been removed; restore it from the trash first");
+        }
+        labels.claim(txn, reads, root, label, true);
+        txn.addsData();
+        Actor actor = CallContext.current().actor();
+        String user = actor == null ? "" : Principals.name(actor.principal());
+        return new SnapshotRecord(label, expiry.startMillis(txn), CallContext.current().actorId(), 0, false, false,
+                new SnapshotInfo.Fixed(EntryPath.of(reads.pathOf(root)), message, user.isEmpty() ? author : user));
     }
 
     /** Retires a snapshot, also of a retired mount. A fixed one needs {@code force}. */
@@ -203,7 +213,7 @@ public final class Snapshots {
                 }
                 Topic.FIXED_SNAPSHOTS.announce(txn, reads.mount);
             }
-            txn.delete(Keys.snapshot(reads.mount, root, version));
+            txn.delete(keyOf(reads, root, version));
             if (!record.keepsHistory()) {
                 SnapshotTotals.delete(txn, new RowKey.Snapshot(reads.mount, root, version));
             }
@@ -211,9 +221,15 @@ public final class Snapshots {
         }).value();
     }
 
+    /** Returns the key of a snapshot's row, which {@link CommitLabels} may not have moved yet. */
+    private static byte[] keyOf(NamespaceReads reads, long root, long version) {
+        byte[] provisional = Keys.snapshot(reads.mount, root, SnapshotRecord.OWN_COMMIT);
+        return reads.view.versionOf(provisional) == version ? provisional : Keys.snapshot(reads.mount, root, version);
+    }
+
     private static SnapshotRecord require(NamespaceReads reads, long root, long version) {
-        byte[] key = Keys.snapshot(reads.mount, root, version);
-        byte[] row = reads.view.get(key);
+        byte[] key = keyOf(reads, root, version);
+        byte[] row = version == SnapshotRecord.OWN_COMMIT ? null : reads.view.get(key);
         if (row == null) {
             throw new NamespaceException(Reason.SNAPSHOT_NOT_FOUND, "mount " + reads.mountName
                     + " has no snapshot of directory inode " + root + " at version " + version);

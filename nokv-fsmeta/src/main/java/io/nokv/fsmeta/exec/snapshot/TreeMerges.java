@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.snapshot;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Entry;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -49,9 +51,10 @@ public final class TreeMerges {
     private final Transactions transactions;
     private final Reclaimer reclaimer;
     private final Horizons horizons;
+    private final CommitLabels labels;
 
     public TreeMerges(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, Transactions transactions,
-            Reclaimer reclaimer, Horizons horizons) {
+            Reclaimer reclaimer, Horizons horizons, CommitLabels labels) {
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
@@ -59,6 +62,7 @@ public final class TreeMerges {
         this.transactions = transactions;
         this.reclaimer = reclaimer;
         this.horizons = horizons;
+        this.labels = labels;
     }
 
     /** The memory and the progress of one call. */
@@ -126,8 +130,8 @@ public final class TreeMerges {
         View view = options.version() == 0 ? runner.latest() : runner.viewAt(options.version());
         try (History.Retention _ = runner.history().retain(view.version(), "merge"); Work work = new Work(progress)) {
             NamespaceReads reads = CachingView.around(mounts.reads(view, mount));
-            requireNotBeforeBase(DraftTable.require(mounts.reads(runner.latest(), mount), draft).info(),
-                    options.version());
+            DraftInfo info = DraftTable.require(mounts.reads(runner.latest(), mount), draft).info();
+            requireNotBeforeBase(info, options.version());
             TreeNode source = new TreeNode.Reader(reads).inode(draft);
             if (options.dryRun()) {
                 return attemptMerge(null, runner.readVersion(), source, options, work);
@@ -136,7 +140,11 @@ public final class TreeMerges {
                     changes -> attemptMerge(changes, changes.txn.version(), source, options, work),
                     result -> !result.merged(), () -> work.accept(0)));
             MergeResult result = done.value();
-            return new MergeResult(result.merged(), result.draftVersion(), done.version(), result.changes(),
+            if (result.merged() && options.label() != null) {
+                labels.committed(new Mounts.Registered(mount, reads.mount), info.origin());
+            }
+            return new MergeResult(result.merged(), result.draftVersion(),
+                    result.commitVersion() != 0 ? result.commitVersion() : done.version(), result.changes(),
                     result.conflicts());
         }
     }
@@ -158,7 +166,11 @@ public final class TreeMerges {
         DraftInfo draft = row.info();
         requireNotBeforeBase(draft, options.version());
         requireSeparate(now, draft);
-        if (reviewed <= draft.baseVersion()) {
+        CommitLabel label = options.label();
+        if (label != null || options.requiresUnchangedOrigin()) {
+            // These options promise a certain state, which a concurrent merge of a later version has passed.
+            requireNotBeforeBase(draft, reviewed);
+        } else if (reviewed <= draft.baseVersion()) {
             // An earlier or concurrent merge has included this version.
             return new MergeResult(changes != null, draft.baseVersion(), 0, 0, List.of());
         }
@@ -169,6 +181,18 @@ public final class TreeMerges {
             TreeNode base = new TreeNode.Reader(then).inode(draft.inode());
             TreeNode target = new TreeNode.Reader(now, key -> check(changes, key)).inode(draft.origin());
             ChangedEntries changed = ChangedEntries.between(base, source, runner, work);
+            if (label != null) {
+                if (labels.exists(now, draft.origin(), label, row.writtenAt())
+                        && firstDifference(base, source, changed, work) == null) {
+                    // The caller repeats the last merge.
+                    return new MergeResult(changes != null, draft.baseVersion(), changes == null ? 0 : row.writtenAt(),
+                            0, List.of());
+                }
+                labels.check(now, draft.origin(), label);
+            }
+            if (options.requiresUnchangedOrigin()) {
+                requireUnchanged(base, target, work);
+            }
             MergePlan plan = new MergePlan(changed, target, options.winner(),
                     (path, directory) -> isRenamed(path, directory, then, row), work)
                     .compute(new Pair(TreePath.TOP, target.entry().name(), base, source), target.entry().parent());
@@ -180,8 +204,25 @@ public final class TreeMerges {
                     changed,
                     ChangedEntries.UNKNOWN, work);
             DraftTable.setBase(changes.txn, now.mount, draft, reviewed);
+            if (label != null) {
+                labels.add(changes.on(mount), draft.origin(), label);
+            }
             return new MergeResult(true, reviewed, 0, count, plan.conflicts);
         }
+    }
+
+    /** Reads the whole origin. The commit then checks each of its entries, and the row of each directory, which changes with a new entry. */
+    private static void requireUnchanged(TreeNode base, TreeNode origin, Work work) {
+        Pair found = firstDifference(base, origin, ChangedEntries.UNKNOWN, work);
+        if (found != null) {
+            throw new NamespaceException(Reason.CONDITION_FAILED, "the merge requires an unchanged origin, but ./"
+                    + NameEscapes.escape(found.path().bytes())
+                    + " differs from the base of the draft; start again from the current origin");
+        }
+    }
+
+    private static @Nullable Pair firstDifference(TreeNode before, TreeNode after, ChangedEntries changed, Work work) {
+        return new PathComparison(new Pair(TreePath.TOP, null, before, after), changed, () -> work.accept(0)).next();
     }
 
     private static void requireSeparate(NamespaceReads now, DraftInfo draft) {

@@ -43,6 +43,8 @@ public enum Topic {
     SNAPSHOT_LABELS(23, false),
     /** A new or retired fixed snapshot. */
     FIXED_SNAPSHOTS(33, false),
+    /** A snapshot that a transaction has created of its own commit. */
+    COMMIT_LABELS(46, true),
     /** A new or changed snapshot schedule. */
     SNAPSHOT_SCHEDULES(24, true),
     /** Key spaces or sequences that a table no longer lists. */
