@@ -162,6 +162,16 @@ tests:
         eval_time: 18m
         exp_samples: [{ labels: '{alertname="NokvSnapshotSchedulePaused", directory="paused"}', value: 1 }]
 
+  - name: a replaced directory fires unless its object is set again
+    interval: 1m
+    input_series:
+      - { series: 'nokv_replaced_directories{job="j", instance="a", mount="1", kind="quota"}', values: "2x20" }
+      - { series: 'nokv_replaced_directories{job="j", instance="a", mount="1", kind="grant"}', values: "1x10 0x10" }
+    promql_expr_test:
+      - expr: count by (alertname, kind) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{ labels: '{alertname="NokvDirectoryReplaced", kind="quota"}', value: 1 }]
+
   - name: a consumer that falls behind fires until it has caught up, and an expired one fires at once
     interval: 1m
     input_series:

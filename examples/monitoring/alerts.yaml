@@ -125,6 +125,11 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations: { summary: "The snapshot schedule of directory {{ $labels.directory }} of mount {{ $labels.mount }} is paused", description: "nokv snapshot schedule prints the reason." }
+      - alert: NokvDirectoryReplaced
+        expr: max by (job, mount, kind) (nokv_replaced_directories) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "A directory of mount {{ $labels.mount }} was created again without its {{ $labels.kind }}", description: "SELECT * FROM DETACHED() lists the paths." }
       - alert: NokvConsumerBehind
         expr: max by (job, mount, consumer) (nokv_consumer_lag_seconds) > 900
         for: 5m

@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.api;
 
+import java.util.List;
+
 /** The namespace beside its store: transactions held open by the caller and the scans that SQL is made of. Thread-safe. */
 public interface LocalNamespace extends Namespace {
     /** A transaction that reads at {@link #readVersion}. Close it. */
@@ -35,6 +37,20 @@ public interface LocalNamespace extends Namespace {
      */
     default boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
         throw NamespaceException.notImplemented(this, "compareAndSetQuota");
+    }
+
+    /** Returns the objects of a mount whose directories were removed, by kind and directory. It needs a superuser. */
+    default List<DetachedObject> detachedObjects(String mount) {
+        throw NamespaceException.notImplemented(this, "detachedObjects");
+    }
+
+    /**
+     * Drops the detached quota, schedule and source of a directory, and returns them. It needs a superuser.
+     *
+     * @throws NamespaceException NOT_FOUND if the directory has none
+     */
+    default List<DetachedObject> dropDetached(String mount, long directory) {
+        throw NamespaceException.notImplemented(this, "dropDetached");
     }
 
     default AdvisoryLockSource rowLocks() {

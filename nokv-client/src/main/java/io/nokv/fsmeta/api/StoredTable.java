@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * A permanent table as the storage knows it. The SQL layer encodes the columns and constraints in {@code definition}. All ids come from
@@ -21,6 +22,10 @@ public record StoredTable(long id, String name, long version, long owner, List<A
     /** The limit on {@link #spaces}: one for the rows, and the others for indexes. */
     public static final int MAX_SPACES = 33;
     public static final int MAX_PER_MOUNT = 10_000;
+    /** The bits of the privileges by their names in SQL. */
+    public static final Map<String, Integer> PRIVILEGES = Map.of("SELECT", StoredTable.SELECT, "INSERT",
+            StoredTable.INSERT, "UPDATE", StoredTable.UPDATE, "DELETE", StoredTable.DELETE, "TRUNCATE",
+            StoredTable.TRUNCATE);
     /** The grantee that stands for every user. */
     public static final long PUBLIC = StoredView.PUBLIC;
 

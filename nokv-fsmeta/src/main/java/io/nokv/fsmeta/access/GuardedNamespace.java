@@ -2,6 +2,7 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.ColumnIndexes;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.DetachedObject;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.SnapshotRetention;
@@ -46,6 +47,18 @@ record GuardedNamespace(LocalNamespace all, Rights rights, CallGuard guard)
             action.run();
             return mount;
         }));
+    }
+
+    @Override
+    public List<DetachedObject> detachedObjects(String mount) {
+        rights.requireRead(mount);
+        return guard.administer("list detached objects").detachedObjects(mount);
+    }
+
+    @Override
+    public List<DetachedObject> dropDetached(String mount, long directory) {
+        return guard.change(List.of(mount),
+                () -> guard.administer("drop detached objects").dropDetached(mount, directory));
     }
 
     @Override

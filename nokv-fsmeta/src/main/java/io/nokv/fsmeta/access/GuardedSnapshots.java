@@ -75,7 +75,15 @@ interface GuardedSnapshots extends GuardedCalls {
     @Override
     default List<SnapshotSchedule> snapshotSchedules(String mount) {
         return guard().read(mount, 0, () -> all().snapshotSchedules(mount),
-                part -> all().snapshotSchedules(mount).stream().filter(one -> part.has(one.rootInode())).toList());
+                part -> all().snapshotSchedules(mount).stream()
+                        .filter(one -> part.has(one.rootInode()) || rights().owns(one.owner()))
+                        .map(one -> part.has(one.rootInode()) ? one : ofHiddenDirectory(one)).toList());
+    }
+
+    /** Shows the owner what the owner has set, and nothing about the directory. */
+    private static SnapshotSchedule ofHiddenDirectory(SnapshotSchedule one) {
+        return new SnapshotSchedule(one.mount(), one.rootInode(), one.hourly(), one.daily(), one.weekly(), 0,
+                "the directory was removed, or the schedule's owner may no longer read it", one.owner());
     }
 
     @Override

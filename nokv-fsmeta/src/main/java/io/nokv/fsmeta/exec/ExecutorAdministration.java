@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.ColumnIndexes;
 import io.nokv.fsmeta.api.DatabaseCheck;
+import io.nokv.fsmeta.api.DetachedObject;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
@@ -106,6 +107,20 @@ interface ExecutorAdministration extends ExecutorCalls {
     default SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
             long era) {
         return gate().change(() -> new Authorities(parts().transactions, mount, directory).change(action, owner, era));
+    }
+
+    @Override
+    default List<DetachedObject> detachedObjects(String mount) {
+        return gate().read(mount, 0, reads -> detached().list(reads));
+    }
+
+    @Override
+    default List<DetachedObject> dropDetached(String mount, long directory) {
+        return gate().change(() -> detached().drop(parts().mounts.reads(parts().runner.latest(), mount), directory));
+    }
+
+    private DetachedObjects detached() {
+        return new DetachedObjects(parts().runner, parts().attempts, parts().users, parts().quotas, parts().schedules);
     }
 
     @Override

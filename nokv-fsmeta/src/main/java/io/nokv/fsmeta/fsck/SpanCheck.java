@@ -11,6 +11,7 @@ import io.nokv.fsmeta.record.JobLeaseRecord;
 import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.NumberRecord;
+import io.nokv.fsmeta.record.PathRecord;
 import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.RequestRecord;
 import io.nokv.fsmeta.record.RowKey;
@@ -124,6 +125,7 @@ final class SpanCheck {
             case RowKey.SnapshotSchedule s when s.version() != 0 ->
                 NumberRecord.decode(value, RowKind.SNAPSHOT_SCHEDULE);
             case RowKey.SnapshotSchedule _ -> SnapshotScheduleRecord.decode(value);
+            case RowKey.RecordedPath _ -> PathRecord.decode(value);
             case RowKey.Draft _ -> DraftRecord.decode(value);
             case RowKey.View v -> ViewRecord.decode(v.name(), value);
             case RowKey.Session _ -> SessionRecord.decode(value);

@@ -8,6 +8,11 @@ import io.nokv.base.codec.ByteReader;
  * @param counting what was there when the quota was set is still being counted: changes are charged, limits not enforced
  */
 public record QuotaRecord(long limitBytes, long limitInodes, boolean counting) {
+    /** Returns the limits as text, with the names of their SQL columns. */
+    public String describe() {
+        return "limit_bytes=" + limitBytes + " limit_inodes=" + limitInodes;
+    }
+
     public byte[] encode() {
         return ValueHeader.write(RowKind.QUOTA).u8(counting ? 1 : 0).varint(limitBytes).varint(limitInodes).toBytes();
     }

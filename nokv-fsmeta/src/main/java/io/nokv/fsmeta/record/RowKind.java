@@ -12,7 +12,7 @@ public enum RowKind {
     RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v'), BLOB('b'), CONTENT('c'), DROP('d'),
     HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), TOTALS('t'), UPLOAD('u'), COLUMN_INDEX('y'),
     BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'), DRAFT('f'),
-    TABLE('a'), TABLE_DATA('z');
+    RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z');
 
     private final int letter;
 
@@ -65,6 +65,7 @@ public enum RowKind {
             case 'w' -> SNAPSHOT_TOTALS;
             case 'x' -> EXACT_SNAPSHOTS;
             case 'f' -> DRAFT;
+            case 'g' -> RECORDED_PATH;
             case 'h' -> HORIZON;
             case 'k' -> HOLD;
             case 'p' -> PINNED_BLOB;

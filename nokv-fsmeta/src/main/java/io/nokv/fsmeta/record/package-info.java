@@ -32,6 +32,7 @@
  *   a version with one pinned tree         n    h   2^61 + version      its directory, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.BlobOwnerRecord}
  *   a draft                                n    f   inode               {@link io.nokv.fsmeta.record.DraftRecord}
+ *   a recorded path                        n    g   kind, inode, name   {@link io.nokv.fsmeta.record.PathRecord}
  *   a snapshot schedule                    n    s   inode               {@link io.nokv.fsmeta.record.SnapshotScheduleRecord}
  *   a snapshot that it has taken           n    s   inode version       its time, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   a stored SQL view                      n    v   name bytes          {@link io.nokv.fsmeta.record.ViewRecord}

@@ -192,7 +192,7 @@ class AccessControlTest {
                         "createIndex",
                         "dropIndex",
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
-                        "createFixedSnapshot", "createSession",
+                        "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached",
                         "setLock", "renewSession",
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",

@@ -14,17 +14,19 @@ import java.util.function.DoublePredicate;
 import java.util.regex.Pattern;
 
 /**
- * The check of followers and consumers. It reads the metrics on which the alert rules fire, so that both agree and no login is needed. The messages of a
+ * The check of followers, consumers, schedules and replaced directories. It reads the metrics on which the alert rules fire, so that both agree and no login is needed. The messages of a
  * follower name files, so only a superuser gets them.
  */
 public final class PipelineCheck {
     private static final String SOURCES = "sources";
     private static final String CONSUMERS = "consumers";
+    private static final String SCHEDULES = "schedules";
+    private static final String DETACHED = "detached";
     /** The threshold of the alert rules. */
     private static final int MAX_LAG_SECONDS = 900;
     private static final int MAX_MESSAGES = 200;
 
-    /** A condition on a metric whose labels are the mount, and then a directory or a consumer. */
+    /** A condition on a metric whose labels are the mount, and then a directory, a consumer or a kind of object. */
     private record Rule(String check, Pattern samples, DoublePredicate fires, String message, String advice) {
         Rule(String check, String metric, DoublePredicate fires, String message, String advice) {
             this(check, Pattern.compile("(?m)^" + metric + "\\{mount=\"(.*?)\",\\w+=\"(.*)\"} (\\S+)$"), fires, message,
@@ -39,6 +41,11 @@ public final class PipelineCheck {
                     "run SELECT path, problems FROM sources"),
             new Rule(SOURCES, "nokv_source_lag_seconds", value -> value > MAX_LAG_SECONDS,
                     "is more than 15 minutes behind its source", "check the follower's log and the table sources"),
+            new Rule(SCHEDULES, "nokv_snapshot_schedule_paused", value -> value > 0, "has a paused snapshot schedule",
+                    "nokv snapshot schedule prints the reason"),
+            new Rule(DETACHED, "nokv_replaced_directories", value -> value > 0,
+                    "no longer applies, because its directory was removed and created again",
+                    "run SELECT * FROM DETACHED(), and set it on the new directory"),
             new Rule(CONSUMERS, "nokv_consumer_expired", value -> value > 0,
                     "has expired, because the journal has deleted changes that it had not finished",
                     "process its directory again, then delete the consumer and create it anew"),
@@ -59,11 +66,19 @@ public final class PipelineCheck {
         for (Rule rule : RULES) {
             rule.samples.matcher(text).results().filter(sample -> rule.fires.test(Double.parseDouble(sample.group(3))))
                     .forEach(sample -> found.add(Finding.warning(rule.check,
-                            (rule.check.equals(SOURCES) ? "directory " : "consumer ") + sample.group(2) + " of mount "
+                            subject(rule.check) + sample.group(2) + " of mount "
                                     + sample.group(1) + " " + rule.message,
                             rule.advice)));
         }
         return found;
+    }
+
+    private static String subject(String check) {
+        return switch (check) {
+            case CONSUMERS -> "consumer ";
+            case DETACHED -> "a ";
+            default -> "directory ";
+        };
     }
 
     /** Returns a finding for each open problem of a follower, if the server shows them to this user. */

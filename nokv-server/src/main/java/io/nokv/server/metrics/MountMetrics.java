@@ -1,11 +1,13 @@
 package io.nokv.server.metrics;
 
+import io.nokv.fsmeta.api.DetachedObject;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotSchedule;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
@@ -35,6 +38,7 @@ public final class MountMetrics {
         Map<String, List<JournalConsumer>> consumers = new LinkedHashMap<>();
         Map<String, JournalInfo> journals = new LinkedHashMap<>();
         Map<String, List<SnapshotSchedule>> schedules = new LinkedHashMap<>();
+        Map<String, List<DetachedObject>> detached = new LinkedHashMap<>();
         for (int i = 0; i < mounts.size(); i++) {
             Mount mount = mounts.get(i);
             String label = names ? mount.name() : String.valueOf(i + 1);
@@ -49,6 +53,7 @@ public final class MountMetrics {
                             namespace.quota(mount.name(), Namespace.ROOT_INODE)));
                     sources.add(all.getLast().mount, namespace.sources().list(mount.name(), 0));
                     schedules.put(label, namespace.snapshotSchedules(mount.name()));
+                    detached.put(label, namespace.detachedObjects(mount.name()));
                 }
             } catch (NamespaceException e) {
                 // A mount with a lost region must not hide the other mounts.
@@ -69,6 +74,16 @@ public final class MountMetrics {
         schedules.forEach(
                 (mount, ofMount) -> ofMount.forEach(schedule -> out.sample(schedule.problem().isEmpty() ? 0 : 1,
                         "mount", mount, "directory", String.valueOf(schedule.rootInode()))));
+        out.metric("nokv_replaced_directories", "gauge",
+                "Directories that lack an object which a removed directory of the same path had.");
+        detached.forEach((mount, objects) -> {
+            for (OwnedKind kind : DetachedObject.KINDS) {
+                out.sample(
+                        (double) objects.stream().filter(one -> one.kind() == kind && one.replacement() != 0)
+                                .map(DetachedObject::replacement).distinct().count(),
+                        "mount", mount, "kind", kind.name().toLowerCase(Locale.ROOT));
+            }
+        });
         out.metric("nokv_journal_used_bytes", "gauge", "Size of a mount's journal. Absent if it has none.");
         journals.forEach((mount, journal) -> out.sample(journal.bytes(), "mount", mount));
         addConsumers(out, "nokv_consumer_lag_seconds", "Age of a consumer's oldest unfinished change.", consumers,

@@ -102,10 +102,10 @@ function userActions({ mount, mounts }, user, kind, roles) {
 function grantItem(user, row) {
   const isMount = row.directory === null;
   const place = isMount ? row.mount : `${row.mount}:${row.path ?? `(inode ${row.directory})`}`;
-  const target = () => (isMount ? `MOUNT ${identifier(row.mount)}` : `DIRECTORY ${literal(row.path)}`);
+  const target = () => (isMount ? `MOUNT ${identifier(row.mount)}` : `DIRECTORY ${literal(row.path ?? String(row.directory))}`);
   return el('li', {}, el('span', { class: row.privilege === 'ALL' ? 'badge write' : 'badge' }, row.privilege === 'ALL' ? 'read and write' : 'read'),
     el('span', { class: 'grow' }, isMount ? 'Mount ' : '', name(place), row.role === null ? null : el('span', { class: 'quiet' }, ' through ', name(row.role))),
-    !visitor.isSuperuser || row.role !== null || (!isMount && row.path === null) ? null : action('Revoke', `${place} from ${user}`, () => ({
+    !visitor.isSuperuser || row.role !== null ? null : action('Revoke', `${place} from ${user}`, () => ({
       title: 'Revoke access', confirm: 'Revoke', isDestructive: true,
       text: ['Revoke the access of ', strong(user), ' to ', strong(place), '?', isMount ? ' This also revokes the grants on directories of this mount.' : ''],
       act: running(row.mount, () => `REVOKE ALL ON ${target()} FROM ${identifier(user)}`, `Revoked the access of ${user} to ${place}.`),

@@ -252,6 +252,18 @@ public enum TableFunction {
             List.of(Parameter.text("consumer"), Parameter.number("max_changes")),
             List.of(List.of("consumer", "max_changes")), List.of("max_changes"), JournalColumns.claimed()),
 
+    DETACHED("DETACHED()", "Lists the grants, quotas, schedules and sources of removed directories", false, List.of(),
+            List.of(List.of()), List.of(), DetachedColumns.all()),
+
+    DROP_DETACHED("DROP_DETACHED(mount, directory)", "Drops the quota, schedule and source of a removed directory",
+            true,
+            List.of(Parameter.text("mount"), Parameter.number("directory")), List.of(List.of("mount", "directory")),
+            List.of(), DetachedColumns.all()),
+
+    /** Source rows: {@link GrantRow}. */
+    GRANTS("GRANTS()", "Lists all privileges on mounts, directories, tables and views", false, List.of(),
+            List.of(List.of()), List.of(), GrantRow.columns()),
+
     /** Source rows: {@link UserRow}. */
     USERS("USERS()",
             "Lists users and roles, with one row for each granted mount or directory",

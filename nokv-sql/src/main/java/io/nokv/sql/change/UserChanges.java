@@ -28,7 +28,8 @@ public final class UserChanges {
     private UserChanges() {}
 
     /** @param mount of paths that name none */
-    public static void apply(UserStatement statement, LocalNamespace namespace, String mount) {
+    public static void apply(UserStatement statement, LocalNamespace namespace, String mount,
+            Consumer<String> notices) {
         Users users = namespace.users();
         switch (statement) {
             case UserStatement.Create _,UserStatement.Alter _ -> change(statement).accept(users);
@@ -41,6 +42,8 @@ public final class UserChanges {
                     s.users().stream().distinct().filter(name -> !s.ifExists() || users.find(name) != null)
                             .<Consumer<Users>>map(name -> all -> ofRoles(() -> all.drop(name))).toList());
             case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s));
+            case UserStatement.Revoke s when s.places().areDirectories() ->
+                revokeDirectories(s, namespace, mount, notices);
             case UserStatement.Revoke s -> commit(users, revoke(users, places(s.places(), namespace, mount), s));
             case UserStatement.Membership s -> users.atomically(List.of(all -> s.users().forEach(
                     name -> s.roles().forEach(role -> ofRoles(() -> all.setMember(name, role, s.member()))))));
@@ -136,6 +139,32 @@ public final class UserChanges {
         return steps;
     }
 
+    /** Revokes the grants on the directories at some paths, and on the removed directories that had those paths. */
+    private static void revokeDirectories(UserStatement.Revoke statement, LocalNamespace namespace, String mount,
+            Consumer<String> notices) {
+        Users users = namespace.users();
+        RevokedDirectories directories = new RevokedDirectories(namespace, mount, statement.users());
+        List<Place> places = new ArrayList<>();
+        List<String> unmatched = new ArrayList<>();
+        for (String text : statement.places().names()) {
+            List<Place> found = directories.resolve(text);
+            places.addAll(found);
+            for (String name : statement.users()) {
+                if (require(users, name).grants().stream()
+                        .noneMatch(grant -> found.stream().anyMatch(place -> place.has(grant)))) {
+                    unmatched.add(name + " has no grant on directory " + text
+                            + ", so nothing was revoked there; GRANTS() lists all grants");
+                }
+            }
+        }
+        commit(users, revoke(users, places, statement));
+        unmatched.forEach(notices);
+        directories.remaining(places).ifPresent(
+                grant -> notices.accept(grant.details() + " can still read earlier versions of the removed directory "
+                        + grant.directory() + " of mount " + grant.mount()
+                        + "; list such grants with SELECT * FROM GRANTS() WHERE detached"));
+    }
+
     private static User require(Users users, String name) {
         User user = users.find(name);
         if (user == null) {
@@ -144,7 +173,7 @@ public final class UserChanges {
         return user;
     }
 
-    private record Place(String mount, long directory) {
+    record Place(String mount, long directory) {
         boolean isOf(Grant grant) {
             return grant.mount().equals(mount) && grant.directory() == directory;
         }

@@ -287,7 +287,7 @@ final class SessionExecutor implements SqlExecutor {
 
     private SqlResult changeUsers(UserStatement statement, long statementId, long timeoutMillis) {
         transaction.requireImmediate("users");
-        UserChanges.apply(statement, namespace, mount());
+        UserChanges.apply(statement, namespace, mount(), context.state()::notice);
         if (statement instanceof UserStatement.DropOwned drop && isAdministrator()) {
             definitions(statementId, timeoutMillis).ofGrants(grants -> grants.revokeAll(drop.users()));
         }

@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
@@ -76,15 +77,16 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         }
     }
 
-    /** Revokes what users were granted on the tables of all mounts, for DROP OWNED. */
+    /** Revokes what users were granted on the tables and views of all mounts, for DROP OWNED. */
     void revokeAll(List<String> users) {
         List<Long> grantees = grantees(users);
         for (Mount mount : run.txn().mounts()) {
-            if (mount.state() == Mount.State.ACTIVE) {
-                run.txn().tables(mount.name()).list()
-                        .forEach(table -> change(mount.name(), table, grantees, StoredTable.ALL, false));
-                changeCreators(mount.name(), grantees, false);
-            }
+            run.txn().tables(mount.name()).list()
+                    .forEach(table -> change(mount.name(), table, grantees, StoredTable.ALL, false));
+            changeCreators(mount.name(), grantees, false);
+            StoredViews views = context.namespace.storedViews();
+            views.list(mount.name()).stream().filter(view -> !Collections.disjoint(view.readers(), grantees))
+                    .forEach(view -> views.setReaders(mount.name(), view.name(), users, false));
         }
     }
 

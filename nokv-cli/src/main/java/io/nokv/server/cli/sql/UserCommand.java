@@ -284,7 +284,7 @@ public final class UserCommand implements Runnable {
         void run(Statement statement) throws SQLException {
             Table table = new Table("user_name", "superuser", "mount", "path", "privilege", "login", "role");
             try (ResultSet rows = statement.executeQuery(
-                    "SELECT user_name, superuser, mount, PATH_OF(mount, directory), privilege, login, role"
+                    "SELECT user_name, superuser, mount, COALESCE(PATH_OF(mount, directory), CAST(directory AS VARCHAR)), privilege, login, role"
                             + " FROM TABLE(USERS()) ORDER BY user_name, role, mount, directory")) {
                 while (rows.next()) {
                     table.row(rows.getString(1), rows.getString(2), rows.getString(3), rows.getString(4),

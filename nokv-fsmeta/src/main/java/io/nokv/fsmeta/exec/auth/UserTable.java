@@ -11,12 +11,14 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.RecordedPaths;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
@@ -330,6 +332,8 @@ public final class UserTable implements Users {
                 }
             }
             newestDroppedMillis = Math.max(newestDroppedMillis, user.createdAtMillis());
+            user.grants().forEach(grant -> RecordedPaths.delete(txn, mountTable.number(txn, grant.mount()),
+                    OwnedKind.GRANT, grant.directory(), name));
             txn.delete(Keys.user(name));
         });
     }
@@ -376,22 +380,34 @@ public final class UserTable implements Users {
 
     @Override
     public User grant(String name, String mount, long directory, Privilege privilege) {
-        View view = runner.latest();
-        long number = mountTable.number(view, mount);
-        boolean whole = directory == Namespace.ROOT_INODE;
-        if (privilege != null) {
-            new NamespaceReads(view, number, mount).requireDirectory(directory);
-        }
-        return update(name, (users, record) -> {
-            List<Granted> grants = new ArrayList<>(record.grants());
-            grants.removeIf(grant -> grant.mount() == number
-                    && (grant.directory() == directory || whole && privilege == null));
-            if (privilege != null) {
-                grants.add(new Granted(number, directory, privilege));
+        long number = mountTable.number(runner.latest(), mount);
+        boolean revokesAll = directory == Namespace.ROOT_INODE && privilege == null;
+        return change((txn, users) -> {
+            boolean isHeld = require(users, name).grants().stream()
+                    .anyMatch(grant -> grant.mount().equals(mount) && grant.directory() == directory);
+            // An existing grant can be lowered after its directory was deleted.
+            if (privilege != null && !isHeld) {
+                NamespaceReads reads = new NamespaceReads(txn, number, mount);
+                reads.requireDirectory(directory);
+                new RecordedPaths(runner, reads, OwnedKind.GRANT).attach(txn, directory, name);
             }
-            return new UserRecord(record.login(), record.administrator(), record.verifier(), record.createdAtMillis(),
-                    grants, record.memberOf(), record.identity(), record.settings(), record.accessKeys());
-        });
+            put(txn, name, record -> {
+                List<Granted> grants = new ArrayList<>();
+                for (Granted grant : record.grants()) {
+                    if (grant.mount() != number || (grant.directory() != directory && !revokesAll)) {
+                        grants.add(grant);
+                    } else if (privilege == null) {
+                        RecordedPaths.delete(txn, number, OwnedKind.GRANT, grant.directory(), name);
+                    }
+                }
+                if (privilege != null) {
+                    grants.add(new Granted(number, directory, privilege));
+                }
+                return new UserRecord(record.login(), record.administrator(), record.verifier(),
+                        record.createdAtMillis(),
+                        grants, record.memberOf(), record.identity(), record.settings(), record.accessKeys());
+            });
+        }).get(name);
     }
 
     @Override

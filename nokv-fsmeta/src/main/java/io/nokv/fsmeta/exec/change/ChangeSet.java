@@ -32,12 +32,15 @@ import io.nokv.fsmeta.watch.FeedEvent;
 import io.nokv.fsmeta.watch.JournalMark;
 import io.nokv.fsmeta.watch.PendingEvents;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -76,6 +79,8 @@ public final class ChangeSet {
     private String onBehalfOf = "";
     /** Null until a path is resolved. */
     private PathDependencies paths;
+    /** The keys of the quotas whose directories were removed, for the journal. Null until the first. */
+    private @Nullable Set<byte[]> endedQuotas;
     /** The keys that do not count towards the limit on one transaction, because they can be spilled. */
     private int spillableKeys;
     private int maxKeys = Limits.MAX_TRANSACTION_KEYS;
@@ -452,6 +457,14 @@ public final class ChangeSet {
         return paths == null ? null : paths.findChanged(() -> newer);
     }
 
+    /** A rollback need not undo this, because the journal compares the row before and after the commit. */
+    void quotaEnded(byte[] key) {
+        if (endedQuotas == null) {
+            endedQuotas = new TreeSet<>(Arrays::compareUnsigned);
+        }
+        endedQuotas.add(key);
+    }
+
     void directoryMoved() {
         if (paths != null) {
             paths.directoryMoved();
@@ -557,7 +570,8 @@ public final class ChangeSet {
         }
         return recorded.isEmpty()
                 ? null
-                : new JournalMark(recorded, JournaledMounts.nameOf(actor), List.of(), onBehalfOf);
+                : new JournalMark(recorded, JournaledMounts.nameOf(actor),
+                        endedQuotas == null ? List.of() : List.copyOf(endedQuotas), onBehalfOf);
     }
 
     /** Returns a version that shows the latest settings of the changed mounts. */

@@ -6,10 +6,12 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.RecordedPaths;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.QuotaScopes;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
@@ -291,6 +293,13 @@ public final class MountChanges {
         dependencies.onPlace(directory);
         dropAuthorities(authority -> authority.directory() == directory);
         if (quotas().quotas.containsKey(directory)) {
+            if (state.record().purged()) {
+                RecordedPaths.delete(txn, mount, OwnedKind.QUOTA, directory, "");
+            } else {
+                new RecordedPaths(changes.shared.runner, reads, OwnedKind.QUOTA).end(txn, directory,
+                        quotas().quotas.get(directory).describe());
+            }
+            changes.quotaEnded(Keys.quota(mount, directory));
             txn.delete(Keys.quota(mount, directory));
             putMountRow(state.record().withScopes(state.record().scopes() - 1));
             topologyChanged = true;

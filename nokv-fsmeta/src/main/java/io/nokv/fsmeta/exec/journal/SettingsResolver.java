@@ -3,8 +3,8 @@ package io.nokv.fsmeta.exec.journal;
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.AccessKey;
 import io.nokv.fsmeta.api.Identity;
-import io.nokv.fsmeta.api.JournalEntry.Kind;
 import io.nokv.fsmeta.api.JournalEntry;
+import io.nokv.fsmeta.api.JournalEntry.Kind;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.StoredView;
@@ -153,7 +153,7 @@ record SettingsResolver(LoggedCommit commit, Consumer<JournalEntry> out) {
     }
 
     private void emit(Kind kind, long directory, Map<String, String> details) {
-        NamespaceReads reads = commit.after();
+        NamespaceReads reads = kind == Kind.DROP_QUOTA ? commit.before() : commit.after();
         byte[] path = reads.directory(directory) == null || reads.rootOf(directory) == Inodes.RECLAIMED
                 ? null
                 : reads.pathOf(directory);

@@ -56,7 +56,7 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
             // The entries and their contents.
             case INODE, DIRECTORY, LINK_NAME, XATTR, CONTENT, EXTENT -> () -> {};
             // Parts of the objects above.
-            case TABLE_DATA, INDEX_ENTRY, INDEX_BUILD, COLUMN_INDEX, SNAPSHOT_TOTALS -> () -> {};
+            case TABLE_DATA, INDEX_ENTRY, INDEX_BUILD, COLUMN_INDEX, SNAPSHOT_TOTALS, RECORDED_PATH -> () -> {};
             // Counters and references that follow from the entries.
             case FENCE, GRANT, USAGE, USAGE_COUNTER, COUNTER_LIST, TOTALS, ANCHOR, BLOB, BLOB_OWNER, DROP, HORIZON,
                     PINNED_BLOB, RELEASED_BLOB ->

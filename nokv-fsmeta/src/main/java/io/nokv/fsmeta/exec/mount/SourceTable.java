@@ -6,6 +6,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
@@ -41,7 +42,8 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         });
     }
 
-    private static Map<Long, SourceRecord> rows(NamespaceReads reads) {
+    /** Returns all rows by directory, including those of removed directories. */
+    public static Map<Long, SourceRecord> rows(NamespaceReads reads) {
         Map<Long, SourceRecord> rows = new TreeMap<>();
         PrefixScan.forEach(reads.view, SourceRecord.prefix(reads.mount),
                 (key, value) -> rows.put(((RowKey.SourceRow) RowKey.parse(key)).number(),
@@ -105,6 +107,7 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
             }
             case SourceChange.Drop _ -> {
                 delete(txn, reads.mount, directory, row);
+                RecordedPaths.delete(txn, reads.mount, OwnedKind.SOURCE, directory, "");
                 return row.source(directory, now);
             }
         }
@@ -135,11 +138,13 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
     }
 
     /** Checks that a new source overlaps no other one, and deletes the rows of directories that are gone. */
-    private static void makeRoom(Txn txn, NamespaceReads reads, long directory) {
+    private void makeRoom(Txn txn, NamespaceReads reads, long directory) {
+        RecordedPaths paths = new RecordedPaths(runner, reads, OwnedKind.SOURCE);
         int others = 0;
         for (Map.Entry<Long, SourceRecord> other : rows(reads).entrySet()) {
             if (!isInTree(reads, other.getKey())) {
                 delete(txn, reads.mount, other.getKey(), other.getValue());
+                paths.end(txn, other.getKey(), other.getValue().address);
             } else if (isBelow(reads, directory, other.getKey()) || isBelow(reads, other.getKey(), directory)) {
                 throw new NamespaceException(Reason.ALREADY_EXISTS,
                         "a directory above or below this one follows a source already; see the table sources");
@@ -148,6 +153,8 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                         "a mount can have at most " + Source.MAX_PER_MOUNT + " sources");
             }
         }
+        paths.prune(txn, directory);
+        paths.attach(txn, directory, "");
         txn.addsData();
         txn.put(SourceRecord.creationKey(reads.mount), MarkerRecord.encode(RowKind.SOURCE));
     }
@@ -168,6 +175,14 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
 
     private static boolean isBelow(NamespaceReads reads, long directory, long ancestor) {
         return reads.ancestors().nearestOrRoot(directory, at -> at == ancestor) == ancestor;
+    }
+
+    /** Deletes the source of a directory if that directory was removed. */
+    public static void deleteDetached(Txn txn, NamespaceReads reads, long directory) {
+        SourceRecord row = rows(reads).get(directory);
+        if (row != null && !isInTree(reads, directory)) {
+            delete(txn, reads.mount, directory, row);
+        }
     }
 
     private static void delete(Txn txn, long mount, long directory, SourceRecord row) {

@@ -11,12 +11,12 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.ViewRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
-import io.nokv.fsmeta.record.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +90,7 @@ public final class ViewTable implements StoredViews {
             throw new NamespaceException(Reason.INVALID_NAME,
                     "a view name must be 1 to " + StoredView.MAX_NAME_BYTES + " bytes long");
         }
-        write(mount, name, reads -> {
+        write(mount, name, false, reads -> {
             StoredView old = find(reads, name).orElse(null);
             if (old != null && !replace) {
                 throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
@@ -117,7 +117,7 @@ public final class ViewTable implements StoredViews {
     @Override
     public void setReaders(String mount, String name, List<String> names, boolean grant) {
         Set<Long> named = names.stream().map(this::idOf).collect(Collectors.toSet());
-        write(mount, name, reads -> {
+        write(mount, name, !grant, reads -> {
             StoredView old = find(reads, name)
                     .orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND, "there is no view " + name));
             Set<Long> readers = new TreeSet<>(old.readers());
@@ -152,12 +152,15 @@ public final class ViewTable implements StoredViews {
         }
     }
 
-    private void write(String mount, String name, Function<NamespaceReads, StoredView> next) {
+    /** @param onlyRevokes whether the change is also allowed in a retired mount and on a full disk */
+    private void write(String mount, String name, boolean onlyRevokes, Function<NamespaceReads, StoredView> next) {
         changing.pass(() -> attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, mount);
-            mounts.admit(txn, reads.mount, mount);
-            requireNoTable(txn, reads.mount, name);
-            txn.addsData();
+            if (!onlyRevokes) {
+                mounts.admit(txn, reads.mount, mount);
+                requireNoTable(txn, reads.mount, name);
+                txn.addsData();
+            }
             byte[] row = ViewRecord.encode(next.apply(reads));
             if (row.length > StoredView.MAX_BYTES) {
                 throw new NamespaceException(Reason.TOO_LARGE,

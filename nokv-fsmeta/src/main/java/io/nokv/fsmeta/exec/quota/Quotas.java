@@ -5,12 +5,14 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.RecordedPaths;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
@@ -180,7 +182,11 @@ public final class Quotas {
         if (clear) {
             // Deleting the counters here would conflict with every concurrent change. They are swept later.
             txn.delete(Keys.quota(mount, scope));
+            RecordedPaths.delete(txn, mount, OwnedKind.QUOTA, scope, "");
         } else {
+            RecordedPaths paths = new RecordedPaths(runner, reads, OwnedKind.QUOTA);
+            paths.prune(txn, scope);
+            paths.attach(txn, scope, "");
             txn.put(Keys.quota(mount, scope),
                     new QuotaRecord(wanted.limitBytes(), wanted.limitInodes(), known.isEmpty()).encode());
         }

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
@@ -15,6 +16,7 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.RecordedPaths;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.read.VersionRows;
@@ -105,6 +107,7 @@ public final class SnapshotSchedules {
                         "a mount can have at most " + SnapshotSchedule.MAX_PER_MOUNT + " snapshot schedules");
             }
             txn.put(Keys.snapshotSchedule(reads.mount, root), next.encode());
+            new RecordedPaths(runner, reads, OwnedKind.SCHEDULE).attach(txn, root, "");
             Topic.SNAPSHOT_SCHEDULES.announce(txn, reads.mount);
             return describe(name, root, next, problem(reads, root, Principals.NO_ID), retiring(reads, root, next));
         }).value();
@@ -255,6 +258,7 @@ public final class SnapshotSchedules {
     private static void delete(Txn txn, long mount, long root, SnapshotScheduleRecord record) {
         byte[] key = Keys.snapshotSchedule(mount, root);
         txn.delete(key);
+        RecordedPaths.delete(txn, mount, OwnedKind.SCHEDULE, root, "");
         new VersionRows(key, RowKind.SNAPSHOT_SCHEDULE).write(txn, times(record), Map.of());
     }
 }

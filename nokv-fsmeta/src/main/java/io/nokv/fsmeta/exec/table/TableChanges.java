@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
@@ -10,9 +11,11 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MarkerRecord;
+import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableCreators;
@@ -62,11 +65,30 @@ public final class TableChanges extends StoredTableReader implements TableWriter
 
     /** Checks that the mount accepts changes, and makes the commit depend on that. */
     private void admit() {
+        requireWritablePort();
+        context.changes.on(mountName);
+    }
+
+    private void requireWritablePort() {
         if (runner.isReadOnly()) {
             throw new NamespaceException(Reason.READ_ONLY,
                     "cannot change a table on this read-only port; connect to the main SQL port of a node");
         }
-        context.changes.on(mountName);
+    }
+
+    /** Changes privileges. A retired mount stays readable, so it accepts revocations. */
+    private void changeAccess(boolean onlyRevokes, Runnable action) {
+        call(() -> {
+            MountRecord settings = Mounts.state(txn, mount, mountName).record();
+            if (onlyRevokes && settings.state() == Mount.State.RETIRED) {
+                requireWritablePort();
+            } else {
+                admit();
+            }
+            action.run();
+            limitMemory();
+            return null;
+        });
     }
 
     private void change(Runnable action) {
@@ -135,8 +157,11 @@ public final class TableChanges extends StoredTableReader implements TableWriter
 
     @Override
     public StoredTable setAccess(StoredTable table, long owner, List<StoredTable.Access> grants) {
-        StoredTable granted = current(table).withAccess(owner, grants);
-        change(() -> catalog.put(granted, TableCatalog.names(granted)));
+        StoredTable old = current(table);
+        StoredTable granted = old.withAccess(owner, grants);
+        boolean onlyRevokes = owner == old.owner() && grants.stream().allMatch(grant -> old.grants().stream()
+                .anyMatch(held -> held.grantee() == grant.grantee() && (grant.privileges() & ~held.privileges()) == 0));
+        changeAccess(onlyRevokes, () -> catalog.put(granted, TableCatalog.names(granted)));
         return granted;
     }
 
@@ -283,7 +308,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
 
     @Override
     public void setCreators(List<Long> creators) {
-        change(() -> {
+        changeAccess(creators().containsAll(creators), () -> {
             runner.requireFormat(5, "the privilege to create tables");
             txn.put(TableKeys.part(mount, TableKeys.CREATORS), TableCreators.encode(creators));
         });

@@ -1,6 +1,7 @@
 package io.nokv.sql.exec.tree;
 
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.DetachedObject;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalQuery;
@@ -107,6 +108,11 @@ public final class FunctionScans {
                         new Located(x.mount(),
                                 ChangeScan.asRows(Source.of(x.memos().stateOf(this, () -> claim(x, call, a)))));
                     case GENERATE_SERIES -> new Located("", series(a));
+                    case DETACHED -> new Located("", Source.of(x.namespace().mounts().stream()
+                            .flatMap(mount -> x.namespace().detachedObjects(mount.name()).stream()).toList()));
+                    case DROP_DETACHED -> new Located("", Source.of(
+                            x.memos().<List<DetachedObject>>runEffect(this, call.constant, () -> dropDetached(x, a))));
+                    case GRANTS -> new Located("", Source.of(new GrantListing(x).list()));
                     case USERS -> new Located("", users(x.namespace().users().all()));
                     case ACCESS_KEYS -> new Located("", accessKeys(x.namespace().users().all()));
                     case NODES -> new Located("", Source.of(x.topology().nodes()));
@@ -307,6 +313,14 @@ public final class FunctionScans {
         }
         return List.of(x.namespace().retireSnapshot((String) a[0], number(a[1], "root_inode"),
                 number(a[2], "read_version"), Boolean.TRUE.equals(a[3])));
+    }
+
+    /** (mount, directory) */
+    private static List<DetachedObject> dropDetached(Execution x, Object[] a) {
+        if (a[0] == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the mount argument of a table function must not be NULL");
+        }
+        return x.namespace().dropDetached((String) a[0], number(a[1], "directory"));
     }
 
     /** (consumer, max_changes) */

@@ -10,7 +10,6 @@ import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.UserStatement;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -18,9 +17,6 @@ import org.apache.calcite.sql.parser.SqlParserPos;
 /** The parser for statements about users, roles and privileges. Its errors never show the text, which may contain a password. */
 final class UserStatementParser {
     private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
-    private static final Map<String, Integer> TABLE_PRIVILEGES = Map.of("SELECT", StoredTable.SELECT, "INSERT",
-            StoredTable.INSERT, "UPDATE", StoredTable.UPDATE, "DELETE", StoredTable.DELETE, "TRUNCATE",
-            StoredTable.TRUNCATE, "ALL", StoredTable.ALL);
     /** Options that describe every user. */
     private static final Set<String> DEFAULT_OPTIONS = Keywords
             .words("ENCRYPTED INHERIT NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS");
@@ -191,7 +187,9 @@ final class UserStatementParser {
     private RelationStatement onRelations(boolean grants, List<String> names) {
         int privileges = 0;
         for (String name : names) {
-            Integer bits = TABLE_PRIVILEGES.get(name.toUpperCase(Locale.ROOT));
+            Integer bits = name.equalsIgnoreCase("ALL")
+                    ? Integer.valueOf(StoredTable.ALL)
+                    : StoredTable.PRIVILEGES.get(name.toUpperCase(Locale.ROOT));
             if (bits == null) {
                 throw SqlState.NOT_SUPPORTED.failure("unsupported privilege")
                         .withHint("use SELECT, INSERT, UPDATE, DELETE, TRUNCATE or ALL");
