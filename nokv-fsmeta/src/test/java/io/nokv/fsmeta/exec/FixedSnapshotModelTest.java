@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,7 +43,9 @@ class FixedSnapshotModelTest {
 
     private static LongStream seeds() {
         long first = Long.getLong("nokv.seed", 1);
-        return LongStream.range(first, first + Tier.size(6, 100));
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", 0));
+        return LongStream.iterate(first, seed -> seed < first + Tier.size(6, 100) || System.nanoTime() < end,
+                seed -> seed + 1);
     }
 
     @Test
@@ -82,6 +85,7 @@ class FixedSnapshotModelTest {
         private final List<Long> directories = new ArrayList<>(List.of(ROOT));
         private final List<Fixed> snapshots = new ArrayList<>();
         private final Set<BlobId> stored = new TreeSet<>();
+        private final int maxSnapshots;
         private int names;
 
         Model(NamespaceUnderTest fs, KvTxnRunner store, Random random, boolean checksSizes) {
@@ -89,6 +93,7 @@ class FixedSnapshotModelTest {
             this.store = store;
             this.random = random;
             this.checksSizes = checksSizes;
+            this.maxSnapshots = 2 + random.nextInt(21);
         }
 
         void run() {
@@ -159,7 +164,7 @@ class FixedSnapshotModelTest {
                     long root = any(directories);
                     long version = fs.namespace().createFixedSnapshot(MOUNT, root, name, "", "", false).readVersion();
                     snapshots.add(new Fixed(root, version, blobs(root, version)));
-                    if (snapshots.size() > 4) {
+                    if (snapshots.size() > maxSnapshots) {
                         retire();
                     }
                 }

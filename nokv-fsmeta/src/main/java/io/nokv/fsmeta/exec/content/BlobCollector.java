@@ -214,7 +214,7 @@ public final class BlobCollector {
         long mount = registered.mount();
         HorizonRecord kept = horizons.find(txn, mount).orElseThrow();
         return new DropBatch(txn, mount, kept, holds.ranges(txn),
-                new BlobHolders(txn, registered, kept, horizons, () -> runner.pendingUpgrade(5) == null));
+                new BlobHolders(runner, txn, registered, kept));
     }
 
     /** Commits {@code step} until it returns false. */

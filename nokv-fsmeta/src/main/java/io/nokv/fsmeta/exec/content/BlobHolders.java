@@ -1,25 +1,22 @@
 package io.nokv.fsmeta.exec.content;
 
-import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.BlobId;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.BlobHoldersRecord;
 import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.HorizonRecord;
+import io.nokv.fsmeta.record.PinRange;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * The {@link BlobHoldersRecord}s that one transaction of the collector reads and writes. Used once.
@@ -31,78 +28,87 @@ final class BlobHolders {
     /** The loss of a reference. {@code inode} is 0 if a release before 0.5.0 wrote the drop. */
     record Dropped(BlobId blob, long inode, long version, long size) {}
 
+    /** The rows in one read. In format 5, each has a few bytes for every tree. */
+    private static final int READ_ROWS = 128;
+    /** The versions that the rows of one transaction should list in format 5. */
+    private static final int MAX_LISTED_VERSIONS = 500_000;
+
+    private final TxnRunner runner;
     private final Txn txn;
     private final Mounts.Registered mount;
     private final HorizonRecord kept;
-    private final Horizons horizons;
-    private final BooleanSupplier hasRows;
+    private final TreeIndex index;
+    private final boolean writesRanges;
     private Map<BlobId, BlobHoldersRecord> stored = Map.of();
     private final Map<BlobId, Long> sizes = new HashMap<>();
-    private final Map<BlobId, NavigableSet<Long>> trees = new HashMap<>();
+    private final Map<BlobId, List<PinRange>> trees = new HashMap<>();
 
-    /** @param hasRows returns whether format 5 is active, which it is if a tree is pinned */
-    BlobHolders(Txn txn, Mounts.Registered mount, HorizonRecord kept, Horizons horizons, BooleanSupplier hasRows) {
+    BlobHolders(TxnRunner runner, Txn txn, Mounts.Registered mount, HorizonRecord kept) {
+        this.runner = runner;
         this.txn = txn;
         this.mount = mount;
         this.kept = kept;
-        this.horizons = horizons;
-        this.hasRows = hasRows;
+        this.index = new TreeIndex(kept);
+        this.writesRanges = !kept.trees().isEmpty() && runner.pendingUpgrade(6) == null;
+    }
+
+    /** Reads the rows of blobs, with compacted ranges. Blobs without a row are left out. */
+    static Map<BlobId, BlobHoldersRecord> read(View view, long mount, Collection<BlobId> blobs, TreeIndex index) {
+        Map<BlobId, BlobHoldersRecord> records = new TreeMap<>();
+        blobs.stream().gather(Gatherers.windowFixed(READ_ROWS)).forEach(some -> records.putAll(
+                BlobReferences.read(view, some, blob -> ContentKeys.blobHolders(mount, blob), row -> {
+                    BlobHoldersRecord record = BlobHoldersRecord.decode(row);
+                    return new BlobHoldersRecord(record.size(), record.waitsFor(), index.compact(record.trees()));
+                })));
+        return records;
+    }
+
+    /** Returns the number of blobs at which the rows of this transaction become too large. */
+    int maxBlobs() {
+        return writesRanges ? Integer.MAX_VALUE : 1 + MAX_LISTED_VERSIONS / (1 + kept.trees().size());
     }
 
     /** Reads the rows of the blobs, and adds the pinned trees that need the dropped references. */
     void load(Map<BlobId, BlobRecord> blobs, List<Dropped> drops) {
-        stored = BlobReferences.readHolders(txn, mount.mount(), blobs.keySet());
+        stored = read(txn, mount.mount(), blobs.keySet(), index);
         stored.forEach((blob, record) -> {
             sizes.put(blob, record.size());
-            record.trees().stream().filter(kept.trees()::containsKey).forEach(treesOf(blob)::add);
+            trees.put(blob, record.trees());
         });
-        drops.forEach(drop -> sizes.merge(drop.blob, drop.size, Math::max));
-        kept.trees().forEach((version, root) -> {
-            if (root != HorizonRecord.WHOLE_MOUNT) {
-                needed(version, root, drops.stream().filter(drop -> {
-                    BlobRecord blob = blobs.get(drop.blob);
-                    return blob != null && blob.firstUse() <= version && version < drop.version;
-                }).toList()).forEach(blob -> treesOf(blob).add(version));
+        HolderSearch search = new HolderSearch(runner, mount, index, this::addTrees);
+        for (Dropped drop : drops) {
+            sizes.merge(drop.blob, drop.size, Math::max);
+            BlobRecord blob = blobs.get(drop.blob);
+            if (blob != null && drop.inode == 0) {
+                addTrees(drop.blob, List.of(new PinRange(PinRange.ANY_ROOT, blob.firstUse(), drop.version - 1)));
+            } else if (blob != null) {
+                search.add(new HolderSearch.Reference(drop.inode, drop.blob, blob.firstUse()), drop.version);
             }
-        });
-    }
-
-    private NavigableSet<Long> treesOf(BlobId blob) {
-        return trees.computeIfAbsent(blob, _ -> new TreeSet<>());
-    }
-
-    /** Returns the blobs of those drops that a tree needs. If that cannot be determined, it needs them all. */
-    private Set<BlobId> needed(long version, long root, List<Dropped> drops) {
-        Map<Long, Set<BlobId>> byFile = new TreeMap<>();
-        drops.forEach(drop -> byFile.computeIfAbsent(drop.inode, _ -> new HashSet<>()).add(drop.blob));
-        Set<BlobId> needed = new HashSet<>(Objects.requireNonNullElse(byFile.remove(0L), Set.of()));
-        try {
-            if (!byFile.isEmpty()) {
-                needed.addAll(horizons.tree(mount.mount(), mount.name(), version, root).needed(byFile));
-            }
-        } catch (NokvException e) {
-            // The hold of a backup keeps the blobs of a retired snapshot, but not its rows.
-            if (NamespaceException.of(e).reason() != Reason.VERSION_TOO_OLD) {
-                throw e;
-            }
-            byFile.values().forEach(needed::addAll);
         }
-        return needed;
+        search.run();
+    }
+
+    private void addTrees(BlobId blob, List<PinRange> ranges) {
+        trees.put(blob, index.compact(Stream.concat(treesOf(blob).stream(), ranges.stream()).toList()));
+    }
+
+    private List<PinRange> treesOf(BlobId blob) {
+        return trees.getOrDefault(blob, List.of());
     }
 
     /** Returns the pin of the newest tree that needs a blob, or 0. */
     long lastPin(BlobId blob) {
-        return treesOf(blob).isEmpty() ? 0 : HorizonRecord.treePin(treesOf(blob).last());
+        return treesOf(blob).isEmpty() ? 0 : HorizonRecord.treePin(TreeIndex.newest(treesOf(blob)));
     }
 
     /** Writes the row of a blob that is not released. {@code waitsFor} is 0 if the blob still has references. */
     void keep(BlobId blob, long waitsFor) {
-        BlobHoldersRecord record = new BlobHoldersRecord(sizes.getOrDefault(blob, 0L), waitsFor,
-                List.copyOf(treesOf(blob)));
+        BlobHoldersRecord record = new BlobHoldersRecord(sizes.getOrDefault(blob, 0L), waitsFor, treesOf(blob));
         if (record.trees().isEmpty() && (waitsFor == 0 || HeldRanges.isMarker(waitsFor))) {
             delete(blob);
-        } else if (!record.equals(stored.get(blob)) && (!kept.trees().isEmpty() || hasRows.getAsBoolean())) {
-            txn.put(ContentKeys.blobHolders(mount.mount(), blob), record.encode());
+        } else if (!record.equals(stored.get(blob)) && (!kept.trees().isEmpty() || runner.pendingUpgrade(5) == null)) {
+            txn.put(ContentKeys.blobHolders(mount.mount(), blob),
+                    writesRanges ? record.encode() : record.encodeAsList(index.expand(record.trees())));
         }
     }
 

@@ -9,7 +9,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
-import io.nokv.fsmeta.record.BlobHoldersRecord;
 import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.DropRecord;
@@ -83,7 +82,7 @@ public final class BlobReferences {
         return read(view, blobs, blob -> ContentKeys.blob(mount, blob), BlobRecord::decode);
     }
 
-    private static <T> Map<BlobId, T> read(View view, Collection<BlobId> blobs, Function<BlobId, byte[]> key,
+    static <T> Map<BlobId, T> read(View view, Collection<BlobId> blobs, Function<BlobId, byte[]> key,
             Function<byte[], T> decoder) {
         List<byte[]> keys = blobs.stream().map(key).toList();
         List<byte[]> rows = keys.isEmpty() ? List.of() : view.multiGet(keys);
@@ -125,8 +124,4 @@ public final class BlobReferences {
         }
     }
 
-    /** Reads the holders of blobs in one batch. Those without a row are left out. */
-    static Map<BlobId, BlobHoldersRecord> readHolders(View view, long mount, Collection<BlobId> blobs) {
-        return read(view, blobs, blob -> ContentKeys.blobHolders(mount, blob), BlobHoldersRecord::decode);
-    }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class DropBatch {
     private static final System.Logger LOG = System.getLogger(DropBatch.class.getName());
     /** The number of blobs or rows after which a transaction takes no more. */
-    private static final int SIZE = 1_000;
+    private static final int MAX_SIZE = 1_000;
 
     /** The references that a blob loses, and the latest version among their drops. */
     private record Loss(long references, long version) {
@@ -45,6 +45,7 @@ final class DropBatch {
     private final SharedBlobs shared;
     private final List<BlobHolders.Dropped> dropped = new ArrayList<>();
     private final Map<BlobId, Loss> losses = new TreeMap<>();
+    private final int size;
     private int work;
 
     /**
@@ -53,6 +54,7 @@ final class DropBatch {
      */
     DropBatch(Txn txn, long mount, HorizonRecord kept, HeldRanges held, BlobHolders holders) {
         this.holders = holders;
+        this.size = Math.min(MAX_SIZE, holders.maxBlobs());
         this.txn = txn;
         this.mount = mount;
         this.kept = kept;
@@ -88,8 +90,8 @@ final class DropBatch {
 
     /** Subtracts the drops of an anchor that the horizon has passed. Returns whether there were any. */
     boolean subtract(long anchor) {
-        List<Due> drops = due(txn, mount, anchor, kept.horizon(), SIZE);
-        for (int i = 0; i < drops.size() && work < SIZE; i++) {
+        List<Due> drops = due(txn, mount, anchor, kept.horizon(), size);
+        for (int i = 0; i < drops.size() && work < size; i++) {
             Due drop = drops.get(i);
             txn.delete(drop.key);
             switch (drop.record) {
@@ -114,7 +116,7 @@ final class DropBatch {
     private void deleteRows(DropRecord.OfRange range, Due drop) {
         List<Extent> extents = new ArrayList<>();
         try (View.Rows rows = StoredContent.scan(txn, mount, range.inode(), range.list(), range.from(), range.to())) {
-            while (extents.size() < SIZE && rows.next()) {
+            while (extents.size() < size && rows.next()) {
                 extents.add(NamespaceReads.decoded(rows.key(), rows.value(), ExtentRecord::decode));
             }
         }
@@ -123,7 +125,7 @@ final class DropBatch {
             lose(new BlobHolders.Dropped(extent.blob(), range.inode(), drop.version, BlobReferences.blobSize(extent)),
                     1);
         }
-        if (extents.size() == SIZE && extents.getLast().end() < range.to()) {
+        if (extents.size() == size && extents.getLast().end() < range.to()) {
             txn.put(drop.key, new DropRecord.OfRange(range.inode(), range.list(), extents.getLast().end(), range.to(),
                     drop.version).encode());
         }
@@ -173,7 +175,7 @@ final class DropBatch {
         while (from != null) {
             try (View.Rows rows = txn.scan(from, end, false)) {
                 from = null;
-                while (from == null && due.size() < SIZE && rows.next()) {
+                while (from == null && due.size() < size && rows.next()) {
                     ContentKey.Pinned row = (ContentKey.Pinned) RowKey.parse(rows.key());
                     if (isActive(row.version())) {
                         from = ContentKeys.pinned(mount, row.version() + 1);
