@@ -44,6 +44,8 @@ public final class TreeReadAhead extends ForwardingView {
         final byte[] end;
         /** The subdirectories below this key have been found. */
         byte[] examined;
+        /** Whether this object is in the list. A directory that the walk is in can also be upcoming, as another object. */
+        boolean isLinked;
         @Nullable
         Directory next;
 
@@ -148,6 +150,7 @@ public final class TreeReadAhead extends ForwardingView {
         while (upcoming.contains(inode)) {
             directory = Objects.requireNonNull(head.next);
             upcoming.remove(directory.inode);
+            directory.isLinked = false;
             head.next = directory.next;
         }
         if (directory == null) {
@@ -168,6 +171,7 @@ public final class TreeReadAhead extends ForwardingView {
             Directory directory = new Directory(inode, depth);
             directory.next = before.next;
             before.next = directory;
+            directory.isLinked = true;
         }
     }
 
@@ -215,7 +219,7 @@ public final class TreeReadAhead extends ForwardingView {
             byte[] key = Keys.directory(mount, child.inode);
             byte[] state = view.get(key);
             if (state != null && isListed.test(NamespaceReads.decoded(key, state, DirectoryState::decode))) {
-                insertAfter(upcoming.contains(child.parent.inode) ? child.parent : head, child.inode,
+                insertAfter(child.parent.isLinked ? child.parent : head, child.inode,
                         child.parent.depth + 1);
             }
         }
