@@ -106,4 +106,15 @@ class LostAndFoundTest {
             assertEquals(List.of(), backups.names());
         }
     }
+
+    @Test
+    void aHomeWithOnlyTheFilesOfTheShellAndTheLauncherIsEmpty() throws IOException {
+        Path home = directory.resolve("home");
+        Files.createFile(Files.createDirectories(home.resolve(".nokv")).resolve("history"));
+        Files.createDirectories(home.resolve(".cache/nokv"));
+        Path other = Files.createDirectory(home.resolve(".cache/pip"));
+        CapturedRun.of("sql", "--data", home.toString(), "-e", "SELECT 1").expect(ExitCode.UNAVAILABLE);
+        Files.delete(other);
+        CapturedRun.of("sql", "--data", home.toString(), "-e", "SELECT 1").expect(ExitCode.OK);
+    }
 }

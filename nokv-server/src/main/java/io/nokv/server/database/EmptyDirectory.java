@@ -18,6 +18,12 @@ public final class EmptyDirectory {
     public static Optional<String> firstForeignName(Vfs vfs, String marker) {
         return vfs.list("").stream()
                 .filter(name -> !name.equals(LOST_AND_FOUND) && !name.equals(marker) && !name.equals(marker + ".tmp"))
-                .findFirst();
+                .filter(name -> !isOwnState(vfs, name)).findFirst();
+    }
+
+    /** Returns whether the SQL shell or the launcher has created a name. They do so if the directory is the user's home. */
+    private static boolean isOwnState(Vfs vfs, String name) {
+        return name.equals(".nokv")
+                || (name.equals(".cache") && vfs.exists(".cache/nokv") && vfs.list(name).size() == 1);
     }
 }

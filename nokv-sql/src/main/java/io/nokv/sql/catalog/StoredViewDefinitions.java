@@ -11,8 +11,16 @@ import org.jspecify.annotations.Nullable;
 /** The stored views of one mount that a user may read, as the planner and the catalog need them. */
 public record StoredViewDefinitions(LocalNamespace namespace, String mount) {
     public @Nullable ViewDefinition find(String name) {
-        StoredView view = namespace.storedViews().find(mount, name);
-        return view == null ? null : definition(view);
+        try {
+            StoredView view = namespace.storedViews().find(mount, name);
+            return view == null ? null : definition(view);
+        } catch (NamespaceException e) {
+            // A built-in table is empty in a mount that the user can no longer see, also if a view could hide it.
+            if (e.reason() == Reason.MOUNT_NOT_FOUND && Catalog.has(Catalog.SCHEMA, name)) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     /** A mount that the user can no longer see has no views, as its tables have no rows. */

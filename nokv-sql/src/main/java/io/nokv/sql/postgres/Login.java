@@ -185,10 +185,19 @@ final class Login {
             }
             if (named) {
                 throw new SqlFailure("3D000", "MOUNT_NOT_FOUND", "database \"" + database
-                        + "\" does not exist", e).withHint("use the name of a mount, like " + options.defaultMount());
+                        + "\" does not exist", e).withHint(hintForMissing(database));
             }
             return session(options.defaultMount(), settings);
         }
+    }
+
+    /** Returns the same hint for a hidden mount as for a missing one. */
+    private String hintForMissing(String database) {
+        if (!principal.isEmpty()) {
+            return "use the name of a mount in which you have a privilege; a superuser can GRANT one";
+        }
+        return "use the name of a mount"
+                + (database.equals(options.defaultMount()) ? "" : ", like " + options.defaultMount());
     }
 
     /** Returns the principal that has logged in; empty on a server without users. */

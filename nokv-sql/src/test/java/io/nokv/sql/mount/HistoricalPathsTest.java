@@ -1,5 +1,6 @@
 package io.nokv.sql.mount;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.engine.SqlUnderTest;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -114,5 +116,18 @@ final class HistoricalPathsTest {
         assertEquals("22004", sql.state("SELECT * FROM entries FOR SYSTEM_TIME AS OF ?", nothing));
         assertEquals("22004", sql.state("SELECT count(*) FROM entries FOR SYSTEM_TIME AS OF ?", nothing));
         assertEquals("22004", sql.state("SELECT count(*) FROM SUBTREE('/d', snapshot => ?)", nothing));
+    }
+
+    @Test
+    void aSubqueryAsTheVersionIsRejectedWithAWorkingAlternative() {
+        sql.update("CREATE TABLE kept (k int)");
+        assertAll(Stream.of("files FOR VERSION AS OF (SELECT max(read_version) FROM snapshots)",
+                "entries FOR SYSTEM_TIME AS OF (SELECT max(created_at) FROM snapshots)",
+                "files FOR VERSION AS OF CASE WHEN EXISTS (SELECT 1 FROM snapshots) THEN 0 END",
+                "files FOR VERSION AS OF (VALUES (0))", "kept FOR VERSION AS OF (SELECT 0)")
+                .map(from -> () -> assertEquals("cannot use a subquery in AS OF",
+                        sql.failure("SELECT * FROM " + from).getMessage().split(";", -1)[0], from)));
+        gives("/d/b",
+                "SELECT f.path FROM (SELECT max(read_version) AS v FROM snapshots) s, LATERAL (SELECT * FROM files FOR VERSION AS OF s.v) f WHERE f.name = 'b'");
     }
 }
