@@ -16,9 +16,10 @@ filled from an old backup.
   {{- if $isCluster }}{{ $command = append $command "--as-node" }}{{ end }}
   {{- if hasPrefix "s3://" $source }}
     {{- $backup = merge (dict) $backup (dict "credentialsFile" (ternary "" "/etc/nokv/bucket/credentials" (empty .Values.backup.credentialsSecret))) }}
-    {{- range $field, $option := dict "credentialsFile" "--credentials-file" "endpoint" "--endpoint" "profile" "--profile" "region" "--region" }}
+    {{- range $field, $option := dict "caBundle" "--ca-bundle" "credentialsFile" "--credentials-file" "endpoint" "--endpoint" "profile" "--profile" "region" "--region" }}
       {{- with get $backup $field }}{{ $command = concat $command (list $option .) }}{{ end }}
     {{- end }}
+    {{- if eq (toString $backup.requesterPays) "true" }}{{ $command = append $command "--requester-pays" }}{{ end }}
   {{- end }}
   {{- $command = concat $command ($restore.args | default list) }}
 {{- end }}

@@ -182,4 +182,13 @@ class HelmChartTest {
         assertEquals("3", api.kubectl("get", "statefulset/fixed-nokv", "--namespace", "db", "--output",
                 "jsonpath={.spec.replicas}"));
     }
+
+    @Test
+    void theRestoreJobReachesTheBucketAsTheScheduleDoes() throws Exception {
+        String commands = accept(
+                "insecure=true,restore.backup=newest,backup.destination=s3://b/p,config.backup.caBundle=/etc/ca.pem,config.backup.requesterPays=true")
+                .findValues("command").toString();
+        assertTrue(commands.contains("\"--ca-bundle\",\"/etc/ca.pem\"") && commands.contains("--requester-pays"),
+                commands);
+    }
 }
