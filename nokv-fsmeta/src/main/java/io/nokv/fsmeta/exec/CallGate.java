@@ -14,6 +14,7 @@ final class CallGate {
     private final NamespaceParts parts;
     private final NamespaceStartup startup;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean isBackup;
 
     CallGate(NamespaceParts parts, NamespaceStartup startup) {
         this.parts = parts;
@@ -39,6 +40,9 @@ final class CallGate {
 
     /** Runs a call that writes or watches. */
     <T extends @Nullable Object> T change(Supplier<T> action) {
+        if (isBackup) {
+            throw new NamespaceException(Reason.READ_ONLY, "cannot change or watch a backup; restore it first");
+        }
         if (parts.runner.isReadOnly()) {
             throw new NamespaceException(Reason.READ_ONLY,
                     "cannot write or watch on this read-only port; connect to the main gRPC or SQL port of a node");
@@ -47,6 +51,15 @@ final class CallGate {
             finishStartup();
             return action.get();
         });
+    }
+
+    /** Rejects all later changes, because the store is a backup. */
+    void serveAsBackup() {
+        isBackup = true;
+    }
+
+    boolean isReadOnly() {
+        return isBackup || parts.runner.isReadOnly();
     }
 
     /** Does what must precede the first write; see {@link NamespaceStartup#finish}. */

@@ -136,7 +136,13 @@ public final class NamespaceExecutor
 
     @Override
     public boolean isReadOnly() {
-        return parts.runner.isReadOnly();
+        return gate.isReadOnly();
+    }
+
+    /** Rejects all changes by clients, and starts a grace period, which never ends if the wall clock is stopped. Journals still catch up. */
+    public void serveAsBackup() {
+        gate.serveAsBackup();
+        parts.expiry.startGrace(parts.expiry.wallMillis());
     }
 
     /** Waits until the column cache has been filled after a load that has ended. */

@@ -71,6 +71,7 @@ final class NamespaceParts {
     final TxnRunner runner;
     final StorePolicies policies;
     final Ports ports;
+    final ExpiryClock expiry;
     /** The value that {@code sync} returns. On a single server it is the version at which the namespace was opened. */
     final long asyncLeader;
     final ExecutorCounters counters = new ExecutorCounters();
@@ -117,7 +118,7 @@ final class NamespaceParts {
         this.runner = runner;
         policies = StorePolicies.of(runner, options);
         // Every time that is stored is read through this clock, so that it detects each step that affects one.
-        ExpiryClock expiry = new ExpiryClock(given.clock(), policies.clockSkew());
+        expiry = new ExpiryClock(given.clock(), policies.clockSkew());
         ports = given.withClock(expiry);
         asyncLeader = policies.newAsyncLeader();
         JournaledMounts journaled = new JournaledMounts(runner);
@@ -138,7 +139,7 @@ final class NamespaceParts {
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
         schedules = new SnapshotSchedules(runner, expiry, attempts, mounts, led, snapshots, users);
-        restoreCompletion = new RestoreCompletion(runner, ports, attempts, policies.numbering());
+        restoreCompletion = new RestoreCompletion(runner, ports, expiry, attempts, policies.numbering());
         AncestorCache ancestors = new AncestorCache(runner);
         TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());

@@ -17,6 +17,13 @@ import org.jspecify.annotations.Nullable;
 public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip total, @Nullable Progress progress) {
     public static final RestoreRecord NEVER = new RestoreRecord(0, 0, 0, Skip.NONE, Skip.NONE, null);
 
+    /** The time after a restore during which nothing of the backup expires. */
+    public static final long GRACE_MILLIS = 7 * 86_400_000L;
+
+    public long graceEndMillis() {
+        return atMillis + GRACE_MILLIS;
+    }
+
     /**
      * Amounts of inode numbers.
      *

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,7 +154,8 @@ public final class BackupSchedule implements AutoCloseable {
         if (!tryReadLastGood() || !leads.getAsBoolean()) {
             return false;
         }
-        renewal.attempt(() -> HoldRenewal.run(namespace.contents(), holds, config, clock.wallMillis()));
+        renewal.attempt(() -> HoldRenewal.run(namespace.contents(), database.store().latest(), holds, config,
+                clock.wallMillis()));
         String error = clock.wallMillis() - lastGoodMillis >= config.intervalMillis()
                 ? backup.attempt(this::backUp)
                 : null;
@@ -240,8 +242,11 @@ public final class BackupSchedule implements AutoCloseable {
             lastUnheldMillis = startMillis;
         }
         tryReadLastGood();
+        List<String> warnings = Stream
+                .concat(result.warnings().stream(), HoldRenewal.warning(database.store().latest(), holds).stream())
+                .toList();
         lastAttempt = new Attempt(clock.wallMillis(), result.added().backup().name(), result.added().backup().bytes(),
-                result.added().newBytes(), List.copyOf(result.warnings()), null);
+                result.added().newBytes(), warnings, null);
         LOG.log(Level.INFO,
                 String.format(Locale.ROOT, "backup %s to %s: %,d bytes (new: %,d), %d old backups removed%s",
                         result.added().backup().name(), location.text(), result.added().backup().bytes(),
@@ -249,9 +254,9 @@ public final class BackupSchedule implements AutoCloseable {
                                 ? ""
                                 : String.format(Locale.ROOT, "; the nodes wrote %,d bytes directly",
                                         result.added().directBytes())));
-        result.warnings().stream().filter(warning -> !lastWarnings.contains(warning))
+        warnings.stream().filter(warning -> !lastWarnings.contains(warning))
                 .forEach(warning -> LOG.log(Level.WARNING, warning));
-        lastWarnings = result.warnings();
+        lastWarnings = warnings;
     }
 
     /** Connects for one backup, so that each reads the credentials again. */

@@ -1,5 +1,6 @@
 package io.nokv.server.backup;
 
+import io.nokv.base.system.SystemClock;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
@@ -63,7 +64,8 @@ public final class HeldBlobCheck {
                 return;
             }
         }
-        try (Database copy = Restore.lookVerified(backups, new RestorePoint(newest, null, List.of()), options)) {
+        try (Database copy = Restore.openScratchCopy(backups, new RestorePoint(newest, null, List.of()), options,
+                new SystemClock())) {
             Contents contents = copy.namespace().contents();
             Set<String> stored = inventory.entries().stream().map(entry -> entry.origin().hold())
                     .collect(Collectors.toSet());

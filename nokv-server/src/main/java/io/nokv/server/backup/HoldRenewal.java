@@ -2,12 +2,19 @@ package io.nokv.server.backup;
 
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.exec.read.Restores;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.server.config.BackupSection;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The extension of a schedule's holds. Without it, a destination or a database that fails for longer than their lifetime would leave no backup that
  * protects its blobs. It does not use the destination.
+ *
+ * <p>A restored database inherits the holds of its original, whose backups it never deletes. It stops renewing them once it has a held backup of its own.
  */
 final class HoldRenewal {
     private HoldRenewal() {}
@@ -17,9 +24,10 @@ final class HoldRenewal {
      *
      * @param finished the finished holds of the destination, the oldest first
      */
-    static void run(Contents contents, List<BackupHold> finished, BackupSection config, long nowMillis) {
+    static void run(Contents contents, View view, List<BackupHold> finished, BackupSection config, long nowMillis) {
         long ttlMillis = config.effectiveHoldMillis();
-        for (BackupHold hold : finished) {
+        List<BackupHold> expiring = expiring(view, finished);
+        for (BackupHold hold : finished.subList(expiring.size(), finished.size())) {
             boolean isRenewed = hold.equals(finished.getLast())
                     || (config.holdMillis() == 0 && BackupJob.isScheduled(hold));
             if (isRenewed && hold.expiresAtMillis() - nowMillis < ttlMillis / 2
@@ -28,5 +36,23 @@ final class HoldRenewal {
                 contents.dropHold(hold.id());
             }
         }
+    }
+
+    /** Returns the inherited holds that are no longer renewed. They are the first of {@code finished}. */
+    private static List<BackupHold> expiring(View view, List<BackupHold> finished) {
+        long restoredAt = view.versionOf(Keys.restore());
+        List<BackupHold> inherited = finished.stream().takeWhile(hold -> hold.toVersion() < restoredAt).toList();
+        return inherited.size() == finished.size() ? List.of() : inherited;
+    }
+
+    /** Returns a warning if some holds are no longer renewed. */
+    static Optional<String> warning(View view, List<BackupHold> finished) {
+        List<BackupHold> expiring = expiring(view, finished);
+        return expiring.stream().map(BackupHold::expiresAtMillis).max(Long::compare)
+                .map(last -> "the holds of " + expiring.size()
+                        + (expiring.size() == 1 ? " backup" : " backups")
+                        + " from before the restore are no longer renewed, and the last one expires at "
+                        + Instant.ofEpochMilli(Math.max(last, Restores.last(view).graceEndMillis()))
+                        + "; see nokv hold list, and run nokv hold drop to release their blobs sooner");
     }
 }

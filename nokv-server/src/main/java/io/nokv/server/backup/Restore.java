@@ -2,6 +2,8 @@ package io.nokv.server.backup;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
+import io.nokv.base.system.SystemClock;
 import io.nokv.kv.backup.BackupReader;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.lsm.Engine;
@@ -49,23 +51,30 @@ public final class Restore {
     }
 
     /**
-     * The database as it was, to read from: it works on the files of the backup, which stay as they are. Rows, a bucket and an earlier
-     * time are restored into a temporary directory first. Every byte is checked first, as for
-     * {@link #whole}.
+     * Opens a backup read-only, with its clock stopped at the time at which it was taken, so that nothing in it expires. The backup is verified first, and
+     * stays unchanged. Rows, a bucket and an earlier version are restored into a temporary directory.
      */
     public static Database look(BackupDirectory backups, RestorePoint point, DatabaseOptions options) {
-        requireWhole(backups, point.backup());
-        return lookVerified(backups, point, options);
+        Backup backup = point.backup();
+        requireWhole(backups, backup);
+        long takenAtMillis = backup.origin() == null || backup.origin().takenAtMillis() == 0
+                ? backup.created().toEpochMilli()
+                : backup.origin().takenAtMillis();
+        Database database = openScratchCopy(backups, point, options.keepingTrash(),
+                new StoppedClock(takenAtMillis, new SystemClock()));
+        database.serveAsBackup();
+        return database;
     }
 
-    /** As {@link #look}, for a backup that the caller has verified. */
-    static Database lookVerified(BackupDirectory backups, RestorePoint point, DatabaseOptions options) {
+    /** Opens a verified backup as a database whose changes are discarded when it is closed. */
+    static Database openScratchCopy(BackupDirectory backups, RestorePoint point, DatabaseOptions options, Clock clock) {
         Backup backup = point.backup();
         if (backup.hasRows()) {
-            return ReadOnlyDatabases.temporary(options, _ -> {}, rows(backups, point)::restore);
+            return ReadOnlyDatabases.temporary(options, clock, _ -> {}, rows(backups, point)::restore);
         }
         if (point.rewind() != null || backups.isRemote()) {
-            return ReadOnlyDatabases.temporary(options, files -> backups.copyStore(backup, files, DataDirectory.ENGINE),
+            return ReadOnlyDatabases.temporary(options, clock,
+                    files -> backups.copyStore(backup, files, DataDirectory.ENGINE),
                     engine -> {
                         if (DataDirectory.isOfNode(backup.layout())) {
                             ReplicaCopy.detach(engine);
@@ -74,7 +83,7 @@ public final class Restore {
                     });
         }
         return ReadOnlyDatabases.borrowed("the backup " + backup.name(), backups.borrow(backup, DataDirectory.ENGINE),
-                backup.layout(), options);
+                backup.layout(), options, clock);
     }
 
     private static BackupReader rows(BackupDirectory backups, RestorePoint point) {

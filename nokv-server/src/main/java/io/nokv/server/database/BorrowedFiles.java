@@ -2,6 +2,7 @@ package io.nokv.server.database;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.system.LocalFile;
 import io.nokv.base.vfs.ForwardingVfs;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
@@ -112,5 +113,11 @@ public final class BorrowedFiles extends ForwardingVfs {
         if (!giveBack(path)) {
             below.delete(path);
         }
+    }
+
+    /** Creates the file on the local disk, so that a large sort does not fill the heap. */
+    @Override
+    public VfsFile createTemporary(String name) {
+        return LocalFile.temporarySpace().create();
     }
 }

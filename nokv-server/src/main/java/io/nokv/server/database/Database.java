@@ -75,6 +75,11 @@ public final class Database implements ServedDatabase, AutoCloseable {
         return DatabaseBuilder.build(shown, ports, builder -> LocalDatabases.open(builder, options));
     }
 
+    /** See {@link NamespaceExecutor#serveAsBackup}. */
+    public void serveAsBackup() {
+        namespace.serveAsBackup();
+    }
+
     /** Sets the source from which backups copy the engine's files. */
     void copyWith(Supplier<DatabaseCopy> copies) {
         namespace.copyWith(copies);

@@ -3,6 +3,7 @@ package io.nokv.server.database;
 import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
@@ -45,12 +46,16 @@ final class DatabaseBuilder {
      * @param shown the name of the database in messages
      */
     static Database build(String shown, Vfs files, Function<DatabaseBuilder, Database> steps) {
+        return build(shown, files, new SystemClock(), steps);
+    }
+
+    static Database build(String shown, Vfs files, Clock clock, Function<DatabaseBuilder, Database> steps) {
         Closer opened = new Closer();
         ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
                 ThreadPriority::lower);
         opened.register(scheduler);
         return new DatabaseBuilder(shown,
-                new Ports(new SystemClock(), new SystemEntropy(), scheduler, files, MemoryPlan.budgetOfProcess()),
+                new Ports(clock, new SystemEntropy(), scheduler, files, MemoryPlan.budgetOfProcess()),
                 opened).run(steps);
     }
 

@@ -31,6 +31,8 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
 
     private static final long LOOKING_SEGMENT_BYTES = 1 << 20;
     private static final long ONE_PASS_CACHE_BYTES = 16 << 20;
+    /** A century, which still fits into a {@code long} as nanoseconds. */
+    private static final long UNLIMITED_RETENTION_MILLIS = 36_500 * 86_400_000L;
 
     /** Creates options with the default space for temporary files. */
     public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount) {
@@ -99,9 +101,9 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
                 : this;
     }
 
-    /** Returns options with which nothing is deleted from the trash. */
+    /** Returns options with which no background work resumes, and neither trash nor history is deleted. */
     public DatabaseOptions keepingTrash() {
-        return withTrashMillis(Long.MAX_VALUE);
+        return withTrashMillis(Long.MAX_VALUE).withRetentionMillis(UNLIMITED_RETENTION_MILLIS);
     }
 
     /** Of what works on the store. */

@@ -1,6 +1,7 @@
 package io.nokv.server.database;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
@@ -66,10 +67,11 @@ public final class ReadOnlyDatabases {
      *
      * @param layout the layout of the data directory that the files come from
      */
-    public static Database borrowed(String shown, BorrowedFiles files, String layout, DatabaseOptions options) {
+    public static Database borrowed(String shown, BorrowedFiles files, String layout, DatabaseOptions options,
+            Clock clock) {
         DatabaseOptions reading = new DatabaseOptions(DatabaseOptions.toLook(options.engine()), options.transactions(),
                 Long.MAX_VALUE, options.mount(), options.tempFileBytes());
-        return DatabaseBuilder.build(shown, files, builder -> {
+        return DatabaseBuilder.build(shown, files, clock, builder -> {
             if (DataDirectory.isOfNode(layout)) {
                 StoppedNode.detach(DataDirectory.ENGINE, reading.engine(), builder.ports());
             }
@@ -78,14 +80,14 @@ public final class ReadOnlyDatabases {
     }
 
     /** Opens a database in a temporary directory that closing deletes. {@code store} writes its files, and then {@code rows} writes its rows. */
-    public static Database temporary(DatabaseOptions options, Consumer<Vfs> store, Consumer<Engine> rows) {
+    public static Database temporary(DatabaseOptions options, Clock clock, Consumer<Vfs> store, Consumer<Engine> rows) {
         TemporaryDirectory directory = new TemporaryDirectory();
         RealVfs files = new RealVfs(directory.path());
-        return DatabaseBuilder.build(directory.path().toString(), files, builder -> {
+        return DatabaseBuilder.build(directory.path().toString(), files, clock, builder -> {
             builder.own(directory);
             store.accept(files);
             DirectoryRestore.writeRows(files, options, rows);
-            return serve(builder, options.keepingTrash());
+            return serve(builder, options.withTrashMillis(Long.MAX_VALUE));
         });
     }
 

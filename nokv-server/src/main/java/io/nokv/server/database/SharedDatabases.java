@@ -70,6 +70,11 @@ public final class SharedDatabases {
         return lease(IN_MEMORY, name, () -> LocalDatabases.inMemory(name, options));
     }
 
+    /** Opens a database, which {@link #inMemory} then shares under {@code name}. The name must be unused. */
+    public static Lease named(String name, Supplier<Database> opening) {
+        return lease(IN_MEMORY, name, opening);
+    }
+
     private static <K> Lease lease(Map<K, Shared> all, K key, Supplier<Database> opening) {
         synchronized (LOCK) {
             Shared shared = all.get(key);

@@ -25,6 +25,7 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.HoldRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.runtime.RestoreMarker;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.lsm.EngineOptions;
@@ -63,7 +64,7 @@ final class ScheduledRetentionTest {
         EngineOptions engine = defaults.engine();
         database = Database.open("data",
                 new Ports(clock, new SystemEntropy(), scheduler,
-                        new RealVfs(Files.createDirectory(directory.resolve("data")))),
+                        new RealVfs(Files.createDirectories(directory.resolve("data")))),
                 new DatabaseOptions(engine.withCompactions(engine.compactions().withQuietNanos(0)),
                         defaults.transactions(), defaults.trashMillis(), "default"));
     }
@@ -196,6 +197,26 @@ final class ScheduledRetentionTest {
         assertEquals(6, schedule.status().failures());
         assertEquals(List.of("0101T00", "0102T00"), held());
         assertEquals(59 * DAY / 1e3, metric(schedule, "nokv_backup_verification_overdue_seconds"), DAY / 1e3);
+    }
+
+    @Test
+    void theHoldsOfALostDatabaseEndAfterAWarning() throws IOException {
+        BackupSchedule lost = schedule("daily", "2");
+        lost.poll();
+        pollAfter(lost, DAY);
+        RestoreMarker.write(database.store());
+        database.close();
+        clock.passMillis(HOUR);
+        open();
+        BackupSchedule schedule = schedule("daily", "2");
+        pollAfter(schedule, DAY);
+        assertEquals(List.of("0101T00", "0102T00", "0103T01"), held());
+        String warnings = schedule.status().lastAttempt().warnings().toString();
+        for (int i = 0; i < 4; i++) {
+            pollAfter(schedule, 10 * DAY);
+        }
+        assertEquals(List.of("0202T01", "0212T01"), held());
+        assertTrue(warnings.contains("2 backups from before the restore") && warnings.contains("2026-02-01"), warnings);
     }
 
     private void create(String name) {

@@ -12,6 +12,7 @@ import io.nokv.cluster.recovery.RecoveryLayout;
 import io.nokv.cluster.recovery.RecoveryPlan;
 import io.nokv.control.regions.Replicas;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.exec.recovery.GraceNotice;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.server.cli.support.CommandFailure;
@@ -196,6 +197,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         terminal.out().println("recovered: this node is a member of the cluster " + cluster);
         terminal.out().println("Start it once the plan is applied on all survivors. " + formerEngine());
+        terminal.out().println(GraceNotice.ofStoppedCluster());
     }
 
     private void recoverAlone() {
@@ -207,6 +209,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         terminal.out().println("recovered: this node is the only member of the cluster " + cluster);
         terminal.out().println("Start it, then start the other nodes with empty data directories. " + formerEngine());
+        terminal.out().println(GraceNotice.ofStoppedCluster());
     }
 
     private String formerEngine() {

@@ -4,6 +4,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.cli.transfer.BackupArguments;
 import io.nokv.server.embedded.EmbeddedDatabases;
 import io.nokv.sqlline.Shell;
 import java.io.IOException;
@@ -68,6 +69,9 @@ public final class SqlCommand implements Callable<Integer> {
     private String mount;
 
     @Mixin
+    private BackupArguments backup;
+
+    @Mixin
     private ConfigArguments where;
 
     SqlCommand(Terminal terminal) {
@@ -79,7 +83,10 @@ public final class SqlCommand implements Callable<Integer> {
         if (url != null && where.dataGiven()) {
             throw new CommandFailure(ExitCode.USAGE, "specify either a URL or --data, not both");
         }
-        if (url == null) {
+        if (backup.isGiven() && (url != null || where.dataGiven())) {
+            throw new CommandFailure(ExitCode.USAGE, "--backup cannot be combined with a URL or --data");
+        }
+        if (url == null && !backup.isGiven()) {
             where.requireFiles();
         }
         statements.forEach(SqlCommand::requireTyped);
@@ -101,9 +108,16 @@ public final class SqlCommand implements Callable<Integer> {
         if (quiet) {
             settings.put("silent", "true");
         }
-        String at = url != null
-                ? withMount(url, mount)
-                : configuredUrl(where, mount == null ? where.config().mount() : mount);
+        if (url != null) {
+            return run(withMount(url, mount), form, settings);
+        }
+        String chosen = mount == null ? where.config().mount() : mount;
+        return backup.isGiven()
+                ? backup.withUrl(terminal, where.config(), quiet, at -> run(withMount(at, chosen), form, settings))
+                : run(configuredUrl(where, chosen), form, settings);
+    }
+
+    private int run(String at, ScriptOutput.Form form, Map<String, String> settings) {
         if (output == null && form == ScriptOutput.Form.TEXT) {
             return Shell.run(at, statements, file, settings, terminal.shell());
         }

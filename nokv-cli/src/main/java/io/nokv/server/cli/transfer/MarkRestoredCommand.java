@@ -32,7 +32,7 @@ public final class MarkRestoredCommand implements Callable<Integer> {
         // Opening the database completes the restore.
         try (Database database = where.openKeepingTrash()) {
             terminal.out().println("marked " + database + " as restored");
-            UnconfirmedBlobs.warn(terminal, database);
+            RestoreNotices.print(terminal, database);
         }
         return ExitCode.OK;
     }

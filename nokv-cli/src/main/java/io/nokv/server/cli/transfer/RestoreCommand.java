@@ -5,6 +5,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.exec.recovery.GraceNotice;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupLocation;
@@ -25,9 +26,6 @@ import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -87,19 +85,13 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         s3.requireBucketIfGiven(directory);
-        Long version = asOf != null && asOf.matches("[1-8]?[0-9]{18}") ? Long.valueOf(asOf) : null;
-        Instant time = asOf == null || version != null ? null : parseTime();
+        BackupMoment wanted = BackupMoment.parse(asOf);
         try (S3Arguments _ = s3;
                 BackupDirectory backups = new BackupLocation(directory).open(() -> s3.connection(terminal))) {
-            RestorePoint point = version != null
-                    ? RestorePoint.atVersion(backups, name, version)
-                    : time != null
-                            ? RestorePoint.asOf(backups, name, time, System.currentTimeMillis())
-                            : RestorePoint.of(backups, name);
+            RestorePoint point = wanted.find(backups, name);
             point.warnings().forEach(this::warn);
             Backup backup = point.backup();
-            String moment = backup.created()
-                    + (asOf == null ? "" : ", as of " + (time == null ? "version " + version : time));
+            String moment = wanted.describe(backup);
             if (asNode && (mount != null || path != null)) {
                 throw new CommandFailure(ExitCode.USAGE, "--as-node restores all mounts; omit --mount and --path");
             }
@@ -119,15 +111,16 @@ public final class RestoreCommand implements Callable<Integer> {
                                 + "from %s. Start it once all members are restored",
                         target, where.config().cluster().node(), share.cluster(), share.replicas(), share.regions(),
                         moment));
+                terminal.out().println(GraceNotice.ofStoppedCluster());
                 return ExitCode.OK;
             }
-            // The server that will use the directory may keep the trash for longer than this command's configuration.
+            // The server that will use the directory may keep trash and history for longer than this command's configuration.
             try (Database database = Restore.whole(backups, point, target,
                     DatabaseOptions.of(where.config()).keepingTrash())) {
                 terminal.out()
                         .println(String.format(Locale.ROOT, "restored %s from the backup of %s: %,d bytes, %,d mounts",
                                 target, moment, backup.bytes(), database.namespace().mounts().size()));
-                UnconfirmedBlobs.warn(terminal, database);
+                RestoreNotices.print(terminal, database);
                 if (where.config().store().isElsewhere()) {
                     terminal.err().println("warning: the PostgreSQL store is unchanged; to serve the restored "
                             + "database, remove \"store.url\" from the configuration");
@@ -139,15 +132,6 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void warn(String warning) {
         terminal.err().println("warning: " + ControlCharacters.escape(warning));
-    }
-
-    private Instant parseTime() {
-        try {
-            return OffsetDateTime.parse(asOf.replace(' ', 'T')).toInstant();
-        } catch (DateTimeParseException e) {
-            throw new CommandFailure(ExitCode.USAGE,
-                    "--as-of must be a time with a zone, such as 2026-01-31T08:30Z, or a version, not " + asOf);
-        }
     }
 
     private int part(BackupDirectory backups, RestorePoint point, String moment) {

@@ -89,7 +89,8 @@ public final class RemoveSubtreePrimitive {
         return namePrefix(nowNs) + inode;
     }
 
-    static String namePrefix(long nowNs) {
+    /** Returns the start of the names that removals at this time get in the trash. */
+    public static String namePrefix(long nowNs) {
         return TIME.format(Instant.ofEpochSecond(0, nowNs)) + "-";
     }
 

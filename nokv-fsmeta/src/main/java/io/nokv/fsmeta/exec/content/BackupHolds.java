@@ -87,7 +87,8 @@ public final class BackupHolds {
     }
 
     private boolean isLive(View view, BackupHold hold) {
-        return expiry.nowMillis(view, hold.expiresAtMillis() - hold.createdAtMillis()) < hold.expiresAtMillis();
+        return expiry.nowMillis(view, hold.expiresAtMillis() - hold.createdAtMillis()) < hold.expiresAtMillis()
+                || expiry.graceLeftMillis(view, hold.createdAtMillis()) > 0;
     }
 
     private List<HoldRecord> live(View view) {

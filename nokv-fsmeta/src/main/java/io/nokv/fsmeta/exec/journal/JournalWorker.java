@@ -162,7 +162,11 @@ public final class JournalWorker {
                         .value();
             }
         }
-        long expired = expiry.nowMillis(journal.view(), settings.retentionMillis()) - settings.retentionMillis();
+        // A journal is trimmed only from its start, so its later changes wait for the grace period too.
+        long expired = expiry.graceLeftMillis(journal.view(),
+                writer.head().completeAfter() >>> TxnRunner.LOGICAL_BITS) > 0
+                        ? 0
+                        : expiry.nowMillis(journal.view(), settings.retentionMillis()) - settings.retentionMillis();
         while (writer.trim(settings.maxBytes(), expired) && !worker.shouldStop(state.mount)) {
             ports.scheduler().makeWay();
         }

@@ -61,6 +61,11 @@ public final class DentryListing implements PathListing<DentryListing> {
         return new DentryListing(reads, Limits.BATCH, directory, PathBounds.ALL, null, null, Bytes.EMPTY);
     }
 
+    /** As {@link #whole}, without the names before {@code start}. */
+    public static DentryListing rest(Supplier<NamespaceReads> reads, long directory, byte[] start) {
+        return new DentryListing(reads, Limits.BATCH, directory, new PathBounds(start, null), null, null, Bytes.EMPTY);
+    }
+
     /** Returns a listing that starts at the relative path {@code start}, for a caller that may stop early. */
     static DentryListing from(NamespaceReads reads, long directory, byte[] start) {
         return new DentryListing(() -> reads, SMALL_PAGE, directory, new PathBounds(start, null), null, null,

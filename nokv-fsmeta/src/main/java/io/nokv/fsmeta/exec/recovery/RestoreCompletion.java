@@ -11,6 +11,7 @@ import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
@@ -29,7 +30,7 @@ import java.util.Map;
 
 /**
  * Separates a restored database from the clients of its original, before the namespace accepts a change. It ends the sessions and the eras of
- * subtree authorities, skips inode numbers, and closes the release queues.
+ * subtree authorities, skips inode numbers, closes the release queues, and starts the grace period.
  *
  * <p>Each batch is a transaction that also records the progress. So the work resumes after a crash, and of several nodes that process the same batch
  * only one commits. Thread-safe.
@@ -42,11 +43,14 @@ public final class RestoreCompletion {
 
     private final TxnRunner runner;
     private final Ports ports;
+    private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Numbering numbering;
     private volatile long tokenOffset;
 
-    public RestoreCompletion(TxnRunner runner, Ports ports, Attempts attempts, Numbering numbering) {
+    public RestoreCompletion(TxnRunner runner, Ports ports, ExpiryClock expiry, Attempts attempts,
+            Numbering numbering) {
+        this.expiry = expiry;
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
@@ -59,7 +63,11 @@ public final class RestoreCompletion {
         for (; Restores.isPending(view); view = runner.latest()) {
             attempts.runContended(this::step);
         }
-        tokenOffset = Restores.last(view).count() * TOKEN_MARGIN;
+        RestoreRecord last = Restores.last(view);
+        tokenOffset = last.count() * TOKEN_MARGIN;
+        if (last.count() > 0) {
+            expiry.startGrace(last.atMillis());
+        }
     }
 
     /** Returns the amount to add to a version to get a fencing token. Valid after {@link #run}. */
@@ -75,7 +83,7 @@ public final class RestoreCompletion {
             txn.delete(Keys.restoreMarker());
             RestoreRecord.Skip skip = SkippedNumbers.draw(ports.entropy());
             record = new RestoreRecord((ports.entropy().nextLong() >>> 1) | 1, record.count() + 1,
-                    ports.clock().wallMillis(), skip, record.total().plus(skip),
+                    expiry.startMillis(txn), skip, record.total().plus(skip),
                     new RestoreRecord.Progress(Keys.SYSTEM_MOUNT + 1, Keys.MOUNT_GROUP,
                             RestoreRecord.keepsBlobs(marker)));
         } else if (at == null) {

@@ -197,7 +197,7 @@ public final class SnapshotSchedules {
             long now = clock.wallMillis();
             waitNanos = Math.min(waitNanos, TimeUnit.MILLISECONDS.toNanos(rotation.millisUntilNextPeriod(now)));
             try {
-                if (!worker.shouldStop(mount) && (rotation.isDue(now) || !rotation.surplus().isEmpty())
+                if (!worker.shouldStop(mount) && (rotation.isDue(now) || !surplus(view, one.getValue()).isEmpty())
                         && problem(reads, one.getKey(), one.getValue().owner()).isEmpty()) {
                     rotate(reads, one.getKey(), one.getValue(), now);
                 }
@@ -223,13 +223,19 @@ public final class SnapshotSchedules {
         } else if (!listed.equals(stored)) {
             current = attempts.run(txn -> replace(txn, key, stored, listed)).value();
         }
-        for (SnapshotScheduleRecord.Taken old : new Rotation(current).surplus()) {
+        for (SnapshotScheduleRecord.Taken old : surplus(reads.view, current)) {
             SnapshotScheduleRecord before = current;
             SnapshotScheduleRecord after = before
                     .withTaken(before.taken().stream().filter(one -> !one.equals(old)).toList());
             snapshots.retire(reads.mountName, root, old.version(), false, txn -> replace(txn, key, before, after));
             current = after;
         }
+    }
+
+    /** Returns the displaced snapshots, except those in the grace period of a restore. */
+    private List<SnapshotScheduleRecord.Taken> surplus(View view, SnapshotScheduleRecord record) {
+        return new Rotation(record).surplus().stream().filter(one -> clock.graceLeftMillis(view, one.atMillis()) == 0)
+                .toList();
     }
 
     private static SnapshotScheduleRecord plus(SnapshotScheduleRecord record, long version, long atMillis) {

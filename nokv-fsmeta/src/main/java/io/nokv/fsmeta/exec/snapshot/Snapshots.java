@@ -274,7 +274,8 @@ public final class Snapshots {
             }
             long lifetime = snapshot.expiresAtMillis() - snapshot.createdAtMillis();
             // A step of the clock is ignored for at most the lifetime.
-            long left = Math.min(lifetime, snapshot.expiresAtMillis() - expiry.nowMillis(view, lifetime));
+            long left = Math.max(expiry.graceLeftMillis(view, snapshot.createdAtMillis()),
+                    Math.min(lifetime, snapshot.expiresAtMillis() - expiry.nowMillis(view, lifetime)));
             if (left > 0) {
                 wait = Math.min(wait, TimeUnit.MILLISECONDS.toNanos(Math.min(left, MAX_WAIT_MILLIS)));
             } else {

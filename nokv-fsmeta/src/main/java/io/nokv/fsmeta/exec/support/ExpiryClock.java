@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.support;
 
 import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.record.RestoreRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,6 +12,8 @@ import java.util.Deque;
  * <p>Each reading compares the wall clock with the monotonic clock, and records the steps. For an item with a given lifetime, a forward step is ignored
  * until that lifetime has passed: by then, every item from before the step has expired anyway. If several processes share the store, an item also
  * expires no earlier than by the store's versions, which follow the clock that the processes agree on.
+ *
+ * <p>After a restore, nothing that existed before it expires until a grace period has passed.
  */
 public final class ExpiryClock implements Clock {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -26,6 +29,7 @@ public final class ExpiryClock implements Clock {
     /** Ascending in both fields. Guarded by this. */
     private final Deque<Step> steps = new ArrayDeque<>();
     private volatile long offsetNanos;
+    private volatile long graceFromMillis = Long.MIN_VALUE;
 
     public ExpiryClock(Clock clock, ClockSkew skew) {
         this.clock = clock;
@@ -91,6 +95,23 @@ public final class ExpiryClock implements Clock {
     public long nowMillis(View view, long lifetimeMillis) {
         long millis = Math.floorDiv(withoutSteps(wallNanos(), lifetimeMillis), NANOS_PER_MILLI);
         return Math.min(millis, skew.agreedMillis(millis, view.version()));
+    }
+
+    /** Sets the start of the grace period. Call it before any background work starts. */
+    public void startGrace(long fromMillis) {
+        graceFromMillis = fromMillis;
+    }
+
+    public long graceFromMillis() {
+        return graceFromMillis;
+    }
+
+    /** Returns how long the grace period still protects an item whose lifetime began at {@code startMillis}, or 0. */
+    public long graceLeftMillis(View view, long startMillis) {
+        long from = graceFromMillis;
+        return startMillis > from
+                ? 0
+                : Math.max(0, from + RestoreRecord.GRACE_MILLIS - nowMillis(view, RestoreRecord.GRACE_MILLIS));
     }
 
     private synchronized long withoutSteps(long wall, long windowMillis) {

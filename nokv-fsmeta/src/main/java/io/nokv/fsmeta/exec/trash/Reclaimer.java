@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.trash;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.tree.NameOrderWalk;
@@ -212,6 +213,7 @@ public final class Reclaimer {
                     : options.trashMillis();
             long now = expiry.nowMillis(view, lifetime);
             long age = now - expiry.startMillis(removedAt, next.version());
+            long grace = expiry.graceLeftMillis(view, removedAt);
             if (next.name().toString().startsWith(CLONE_PREFIX)) {
                 if (leases.find(runner.latest(), mount.mount(), next.name().toString()) != null) {
                     due = Math.min(due, LEASE_CHECK_MILLIS);
@@ -225,6 +227,15 @@ public final class Reclaimer {
                 if (lifetime == options.trashMillis() && now - removedAt < lifetime) {
                     // All further entries were removed later.
                     return due;
+                }
+                continue;
+            } else if (grace > 0) {
+                due = Math.min(due, grace);
+                // Skip the other restored entries, so that each pass does not read them all.
+                byte[] later = FileName
+                        .of(RemoveSubtreePrimitive.namePrefix(expiry.graceFromMillis() * NANOS_PER_MILLI)).bytes();
+                if (Bytes.ORDER.compare(next.name().bytes(), later) < 0) {
+                    trash = DentryListing.rest(() -> latest(mount), Inodes.TRASH, later);
                 }
                 continue;
             } else if (isRestoring.test(latest(mount))) {

@@ -88,6 +88,9 @@ final class BucketBackupTest {
                 make(server.database().namespace(), "f" + round);
                 nokv("backup", location, "--addr", server.grpcAddress(), "--keep", "1").expect(0);
             }
+            assertTrue(nokv("sql", "--backup", location, "--backup-name",
+                    two.database().namespace().contents().holds().getFirst().backup(), "-e", "SELECT path FROM files")
+                    .expect(0).out().contains("/f3"));
             assertEquals(2, nokv("backup", location, "--verify").expect(0).out().lines()
                     .filter(line -> line.contains("none")).count());
             for (LocalServer server : servers) {

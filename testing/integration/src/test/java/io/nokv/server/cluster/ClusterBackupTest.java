@@ -58,6 +58,11 @@ class ClusterBackupTest {
     private String restored(JsonNode backup) {
         String name = backup.get("name").asText();
         Path target = directory.resolve(name);
+        assertTrue(
+                CapturedRun
+                        .of("sql", "--backup", directory.resolve("backups").toString(), "--backup-name", name, "-e",
+                                "SELECT path FROM files WHERE name = 'imported'")
+                        .expect(0).out().contains("/imported"));
         CapturedRun.of("restore", directory.resolve("backups").toString(), "--backup", name, "--data",
                 target.toString()).expect(0);
         try (Database database = Database.open(target, DatabaseOptions.defaults())) {
