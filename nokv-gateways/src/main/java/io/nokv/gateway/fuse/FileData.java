@@ -28,8 +28,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,8 @@ final class FileData {
     private final KernelCache cache;
     private final MountSession session;
     private final LongSupplier clockNanos;
+    /** The files with pending writes, by inode. */
+    private final Map<Long, Node> dirty = new ConcurrentHashMap<>();
 
     FileData(Namespace asynchronous, String mount, MountContents contents, Inodes inodes, KernelCache cache,
             MountSession session, LongSupplier clockNanos) {
@@ -71,10 +75,16 @@ final class FileData {
         }
     }
 
-    private void requireNoError(FileState.Handle handle) {
+    private void requireNoError(FileState file, FileState.Handle handle) {
         requireCurrent(handle);
-        if (handle.error != 0) {
-            throw new Errno.Refusal(handle.error);
+        report(file, handle.error);
+    }
+
+    /** Fails with the errno of lost writes, unless it is 0. */
+    private static void report(FileState file, int errno) {
+        if (errno != 0) {
+            file.unreportedError = 0;
+            throw new Errno.Refusal(errno);
         }
     }
 
@@ -99,8 +109,13 @@ final class FileData {
 
     /** Returns {@code length} bytes, or fewer at the end of the file. */
     byte[] read(Node node, long handle, long offset, int length) throws IOException {
+        requireCurrent(node.file().handle(handle));
+        return readCurrent(node, offset, length);
+    }
+
+    /** Reads like {@link #read}, without a handle. */
+    byte[] readCurrent(Node node, long offset, int length) throws IOException {
         FileState file = node.file();
-        requireCurrent(file.handle(handle));
         file.lock.readLock().lock();
         try {
             byte[] bytes = file.reader.read(attributes -> open(file, attributes), node.known(), offset, length);
@@ -125,13 +140,14 @@ final class FileData {
             if (file.pending != null && (file.pending.commit != null || file.pending.writes.isFull())) {
                 flush(node);
             }
-            requireNoError(handle);
+            requireNoError(file, handle);
             WriteBatch pending = file.pending;
             if (pending == null) {
                 requireExtents(node);
                 pending = new WriteBatch(contents.pendingWrites(node.inode()), handle.restoreId,
                         node.known().size() == 0);
                 file.pending = pending;
+                dirty.put(node.inode(), node);
             }
             long at = appends ? node.known().size() : offset;
             int length = bytes.remaining();
@@ -156,8 +172,8 @@ final class FileData {
     }
 
     /**
-     * Commits the pending writes. If the database rejects them they are dropped, as Linux drops pages that it cannot write back, and each handle that has
-     * written gets the error.
+     * Commits the pending writes. If the database rejects them they are dropped, as Linux drops pages that it cannot write back, and each handle gets the
+     * error.
      *
      * @throws Errno.Refusal EIO if the database or the blob store is unavailable. The writes then stay pending
      */
@@ -179,6 +195,23 @@ final class FileData {
             drop(node, errno, e instanceof Errno.Refusal ? "the database has been restored" : e.toString());
         } finally {
             file.lock.writeLock().unlock();
+        }
+    }
+
+    boolean hasPendingWrites() {
+        return !dirty.isEmpty();
+    }
+
+    /**
+     * Commits the pending writes of a file that is about to be renamed or linked, so that other clients never find it incomplete under the new name.
+     *
+     * @throws Errno.Refusal if the writes stay pending or are dropped
+     */
+    void flushBeforeNewName(long inode) {
+        Node node = dirty.get(inode);
+        if (node != null) {
+            flush(node);
+            report(node.file(), node.file().unreportedError);
         }
     }
 
@@ -207,15 +240,19 @@ final class FileData {
         FileState file = node.file();
         LOG.log(Level.WARNING, "dropped the pending writes of inode " + node.inode() + ": " + reason);
         file.handles.values().stream().filter(handle -> handle.hasWritten).forEach(handle -> handle.error = errno);
+        file.handles.values().forEach(handle -> handle.syncError.set(errno));
+        // Opening the file again is the remedy for a stale handle.
+        file.unreportedError = errno == Errno.ESTALE ? 0 : errno;
         endBatch(node, null);
         cache.discard(node);
     }
 
     /** @param committed the attributes after the commit; null if there was none */
-    private static void endBatch(Node node, @Nullable Attributes committed) {
+    private void endBatch(Node node, @Nullable Attributes committed) {
         FileState file = node.file();
         WriteBatch batch = file.pending;
         file.pending = null;
+        dirty.remove(node.inode());
         node.flushed(committed);
         if (batch != null) {
             batch.writes.close();
@@ -309,16 +346,19 @@ final class FileData {
     }
 
     /** Makes the bytes of a file durable and visible to other clients, as fsync(2) does. */
-    void sync(Node node, long handle) {
+    void sync(Node node, long handleNumber) {
         flush(node);
-        requireNoError(node.file().handle(handle));
+        FileState.Handle handle = node.file().handle(handleNumber);
+        requireNoError(node.file(), handle);
+        report(node.file(), handle.syncError.getAndSet(0));
     }
 
     /** Handles close(2). */
     void close(Node node, long handleNumber) {
         FileState.Handle handle = node.file().handle(handleNumber);
         if (handle.hasWritten) {
-            sync(node, handleNumber);
+            flush(node);
+            requireNoError(node.file(), handle);
         } else if (handle.error != 0) {
             throw new Errno.Refusal(handle.error);
         }
@@ -350,6 +390,9 @@ final class FileData {
             steps.add(change);
             boolean cuts = size != null && size > 0 && size < node.known().size();
             Attributes changed = node.saw(change(node, steps, size != null, null));
+            if (size != null) {
+                node.extendedTo(size);
+            }
             if (cuts) {
                 contents.compactLater(node.inode());
             }

@@ -114,7 +114,8 @@ final class FileLocks {
             case DEADLOCK -> throw new Errno.Refusal(Errno.EDEADLK);
             case GRANTED -> {
                 record(wanted);
-                cache.advance(node, inodes.attributes(node.inode()).version());
+                inodes.attributes(node.inode());
+                cache.refresh(node, data::readCurrent);
             }
         }
     }

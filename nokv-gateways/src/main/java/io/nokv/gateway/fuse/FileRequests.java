@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -10,6 +11,7 @@ import java.time.Duration;
 /** The decoding of the kernel's requests about open files. Thread-safe. */
 final class FileRequests implements KernelMount.FileSystem {
     private static final int O_ACCMODE = 03;
+    private static final int O_WRONLY = 01;
     private static final int O_APPEND = 02000;
     /** Also a part of O_SYNC. */
     private static final int O_DSYNC = 010000;
@@ -70,8 +72,8 @@ final class FileRequests implements KernelMount.FileSystem {
         return true;
     }
 
-    void create(Request r, Mutation.Create create, Duration nameCache) {
-        OpenFiles.Created created = files.create(create);
+    void create(Request r, Mutation.Create create, int flags, Duration nameCache) {
+        OpenFiles.Created created = files.create(create, (flags & O_ACCMODE) != O_WRONLY);
         ByteBuffer out = r.answer();
         Request.putEntry(out, created.attributes(), nameCache);
         putOpened(out, created.handle());
@@ -80,15 +82,33 @@ final class FileRequests implements KernelMount.FileSystem {
     /** Provides close-to-open consistency: the kernel's caches are dropped before the reply if the file has changed. */
     private void open(Request r) {
         Node node = inodes.get(r.inode());
-        boolean writes = (r.nextInt() & O_ACCMODE) != 0;
+        int access = r.nextInt() & O_ACCMODE;
+        boolean writes = access != 0;
         if (!writes) {
             data.prefetch(node, kernel::runLater);
         }
         kernel.answerLater(r, out -> {
-            long handle = files.open(node, writes);
-            cache.advance(node, node.known().version());
+            long handle = files.open(node, access != O_WRONLY, writes);
+            cache.refresh(node, data::readCurrent);
             putOpened(out, handle);
         });
+    }
+
+    /**
+     * Takes over a request whose reply has the attributes of a file that has grown under its readers.
+     *
+     * @return false if the caller can reply at once
+     */
+    boolean deferIfGrown(Request r, Attributes attributes, KernelMount.Deferred reply) {
+        Node node = inodes.get(attributes.inode());
+        if (!node.hasGrownUnderReaders()) {
+            return false;
+        }
+        kernel.answerLater(r, out -> {
+            cache.refresh(node, data::readCurrent);
+            reply.answer(out);
+        });
+        return true;
     }
 
     private static void putOpened(ByteBuffer out, long handle) {

@@ -3,8 +3,9 @@ package io.nokv.gateway.fuse;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Stat;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -19,9 +20,13 @@ final class FileState {
         final long restoreId;
         /** The errno with which writes through this handle were lost, or 0. Every later write, fsync and close reports it. */
         volatile int error;
+        /** The errno with which writes through any handle were lost, or 0. The next fsync reports it. */
+        final AtomicInteger syncError = new AtomicInteger();
+        final boolean reads;
         volatile boolean hasWritten;
 
-        Handle(long restoreId) {
+        Handle(long restoreId, boolean reads) {
+            this.reads = reads;
             this.restoreId = restoreId;
         }
     }
@@ -38,6 +43,8 @@ final class FileState {
     /** Guarded by {@link #lock}. */
     @Nullable
     WriteBatch pending;
+    /** The errno of lost writes that no call has reported yet, or 0. A new handle inherits it, as in Linux. */
+    volatile int unreportedError;
     final CachedReader reader = new CachedReader();
     /** The read of the content references that an open has started, until the first read of the file takes it. */
     final AtomicReference<@Nullable CompletableFuture<Stat>> prefetched = new AtomicReference<>();

@@ -1,12 +1,27 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.fsmeta.api.NamespaceException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
 /**
  * The invalidation of the pages and attributes that the kernel has cached of a file. Thread-safe.
  *
  * <p>The kernel ignores attributes that it requested before an invalidation, and then reads up to its old size. Each version is therefore invalidated
  * only once, by whichever comes first of the watch, an open and a lock.
+ *
+ * <p>A reply must not reveal that a file has grown while programs read it. The kernel would adopt the size before it drops the old last page, whose rest
+ * is zeros. Decision 0375 has the details.
  */
 final class KernelCache {
+    /** The source of a file's current bytes. */
+    interface Reader {
+        byte[] read(Node node, long offset, int length) throws IOException;
+    }
+
+    private static final Logger LOG = System.getLogger(KernelCache.class.getName());
+
     private final KernelMount kernel;
 
     KernelCache(KernelMount kernel) {
@@ -18,9 +33,38 @@ final class KernelCache {
         FileState file = node.file();
         synchronized (file.cacheLock) {
             if (version > file.cachedVersion.get()) {
-                kernel.forgetInode(node.inode(), true);
-                file.cachedVersion.accumulateAndGet(version, Math::max);
+                invalidate(node);
             }
+        }
+    }
+
+    private void invalidate(Node node) {
+        // New pages are read at the cached version, which can be older than that of an event.
+        long version = node.known().version();
+        kernel.forgetInode(node.inode(), true);
+        node.file().cachedVersion.accumulateAndGet(version, Math::max);
+    }
+
+    /** Advances to the cached attributes, and passes the size of a grown file to the kernel. A request thread must not call it. */
+    void refresh(Node node, Reader reader) {
+        synchronized (node.file().cacheLock) {
+            long size = node.hasGrownUnderReaders() ? node.grownSize() : 0;
+            if (size == 0) {
+                advance(node, node.known().version());
+                return;
+            }
+            invalidate(node);
+            try {
+                byte[] last = reader.read(node, size - 1, 1);
+                if (last.length == 1 && node.grownSize() >= size) {
+                    kernel.extend(node.inode(), size, last[0]);
+                    invalidate(node); // A local write may have changed that byte meanwhile.
+                }
+            } catch (IOException | NamespaceException e) {
+                // The reply reveals the size instead, and a program that reads the byte gets the error.
+                LOG.log(Level.DEBUG, "cannot read the last byte of inode " + node.inode(), e);
+            }
+            node.extendedTo(size);
         }
     }
 

@@ -226,6 +226,11 @@ final class KernelMount implements AutoCloseable {
                         .putLong(0));
     }
 
+    /** Raises the kernel's size of a file to at least {@code size}. The kernel accepts that only together with the last byte. */
+    void extend(long inode, long size, byte lastByte) {
+        notify(Protocol.NOTIFY_STORE, out -> out.putLong(inode).putLong(size - 1).putInt(1).putInt(0).put(lastByte));
+    }
+
     /** The kernel forgets where a name leads, or that it leads nowhere. */
     void forgetName(long parent, byte[] name) {
         notify(Protocol.NOTIFY_INVAL_ENTRY, out -> out.putLong(Request.kernelNumber(parent, root)).putInt(name.length)

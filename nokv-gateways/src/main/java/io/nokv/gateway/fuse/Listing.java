@@ -89,7 +89,11 @@ final class Listing {
                 return 0;
             }
             Attributes attributes = inodes.remember(entry.attributes());
-            Request.putEntry(out, attributes, nameCache);
+            boolean isWithheld = inodes.get(entry.inode()).hasGrownUnderReaders();
+            if (isWithheld) {
+                inodes.forget(entry.inode(), 1); // The kernel counts no lookup for an entry without attributes.
+            }
+            Request.putEntry(out, isWithheld ? null : attributes, nameCache);
             cookie = cookies.cookie(directory, entry.name());
             putItem(out, entry.inode(), cookie, attributes.type(), name);
         }

@@ -57,28 +57,35 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     @Override
     public boolean answer(Request r) throws IOException {
         switch (r.opcode()) {
-            case Protocol.LOOKUP -> lookup(r);
-            case Protocol.GETATTR -> putAttributes(r, inodes.attributes(r.inode()));
-            case Protocol.SETATTR -> setAttributes(r);
+            case Protocol.LOOKUP -> {
+                return lookup(r);
+            }
+            case Protocol.GETATTR -> {
+                return answerAttributes(r, inodes.attributes(r.inode()));
+            }
+            case Protocol.SETATTR -> {
+                return setAttributes(r);
+            }
             case Protocol.READLINK -> r.answer().put(inodes.get(r.inode()).known().target());
             case Protocol.MKNOD -> {
                 int mode = r.nextInt();
                 int device = r.nextInt();
                 r.skip(8);
-                putEntry(r, make(r, Request.type(mode), mode, device, r.nextName(), null));
+                return answerEntry(r, make(r, Request.type(mode), mode, device, r.nextName(), null));
             }
             case Protocol.MKDIR -> {
                 int mode = r.nextInt();
                 r.skip(4);
-                putEntry(r, make(r, FileType.DIRECTORY, mode, 0, r.nextName(), null));
+                return answerEntry(r, make(r, FileType.DIRECTORY, mode, 0, r.nextName(), null));
             }
             case Protocol.SYMLINK -> {
                 FileName name = r.nextName();
-                putEntry(r, make(r, FileType.SYMLINK, 0777, 0, name, r.nextString()));
+                return answerEntry(r, make(r, FileType.SYMLINK, 0777, 0, name, r.nextString()));
             }
             case Protocol.LINK -> {
                 long inode = r.nextInode();
-                putEntry(r,
+                data.flushBeforeNewName(inode);
+                return answerEntry(r,
                         inodes.apply(new Mutation.Link(mount, inode, r.inode(), r.nextName())).entry().attributes());
             }
             case Protocol.UNLINK -> {
@@ -127,7 +134,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     // ---- names --------------------------------------------------------------------------------------------------
 
-    private void lookup(Request r) {
+    private boolean lookup(Request r) {
         byte[] name = r.nextString();
         String text = new String(name, StandardCharsets.ISO_8859_1);
         Attributes found;
@@ -148,9 +155,9 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         if (found == null) {
             // Not cached, so that a file is found as soon as another client has created it.
             Request.putEntry(r.answer(), null, Duration.ZERO);
-        } else {
-            putEntry(r, found);
+            return true;
         }
+        return answerEntry(r, found);
     }
 
     private Mutation.Create creation(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
@@ -173,7 +180,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         int mode = r.nextInt();
         r.skip(8);
         try {
-            files.create(r, creation(r, FileType.FILE, mode, 0, r.nextName(), null), nameCache);
+            files.create(r, creation(r, FileType.FILE, mode, 0, r.nextName(), null), flags, nameCache);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.ALREADY_EXISTS && (flags & EXCLUSIVE) == 0) {
                 // Another client was first. The kernel looks the name up again, checks the permissions and applies O_TRUNC.
@@ -191,26 +198,52 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             default -> throw new Errno.Refusal(Errno.EINVAL);
         };
         FileName from = r.nextName();
+        FileName to = r.nextName();
+        flushBeforeRename(r.inode(), from);
+        if (how == Mutation.RenameMode.EXCHANGE) {
+            flushBeforeRename(toParent, to);
+        }
         MutationResult done = inodes
-                .apply(new Mutation.Rename(mount, r.inode(), from, mount, toParent, r.nextName(), how));
+                .apply(new Mutation.Rename(mount, r.inode(), from, mount, toParent, to, how));
         Entry replaced = done.replaced();
         if (replaced != null && how != Mutation.RenameMode.EXCHANGE) {
             inodes.unlinked(replaced.inode(), done.inodeRemoved());
         }
     }
 
-    private void putEntry(Request r, Attributes attributes) {
+    private void flushBeforeRename(long parent, FileName name) {
+        if (data.hasPendingWrites()) {
+            data.flushBeforeNewName(namespace.lookup(mount, parent, name, 0).inode());
+        }
+    }
+
+    /** Replies with an entry. Returns false if another thread sends the reply. */
+    private boolean answerEntry(Request r, Attributes attributes) {
         Attributes known = inodes.remember(attributes);
+        // The watch does not wait for a deferred reply, so its name must not be cached.
+        if (files.deferIfGrown(r, known, out -> Request.putEntry(out, known, Duration.ZERO))) {
+            return false;
+        }
         r.answerEntry(known, nameCache, Request.ATTRIBUTE_CACHE);
+        return true;
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------
 
-    private static void putAttributes(Request r, Attributes attributes) {
-        Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
+    /** Replies with attributes. Returns false if another thread sends the reply. */
+    private boolean answerAttributes(Request r, Attributes attributes) {
+        if (files.deferIfGrown(r, attributes, out -> putAttributes(out, attributes))) {
+            return false;
+        }
+        putAttributes(r.answer(), attributes);
+        return true;
     }
 
-    private void setAttributes(Request r) throws IOException {
+    private static void putAttributes(ByteBuffer out, Attributes attributes) {
+        Request.put(out.putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
+    }
+
+    private boolean setAttributes(Request r) throws IOException {
         int which = r.nextInt();
         r.skip(4);
         long handle = r.nextLong();
@@ -239,12 +272,18 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         if (ofContents && node.known().type() == FileType.FILE) {
             data.dropPrivileges(node, false);
         }
-        putAttributes(r, data.set(node,
+        Attributes changed = data.set(node,
                 new Mutation.SetAttr(mount, r.inode(), newMode, (which & Protocol.SET_UID) == 0 ? null : (Integer) uid,
                         (which & Protocol.SET_GID) == 0 ? null : (Integer) gid,
                         (which & Protocol.SET_SIZE) == 0 ? null : (Long) size,
                         time(which, Protocol.SET_ATIME, Protocol.SET_ATIME_NOW, atime, atimeNanos),
-                        time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos), null)));
+                        time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos), null));
+        if ((which & Protocol.SET_SIZE) == 0) {
+            return answerAttributes(r, changed);
+        }
+        // The kernel blocks write-back during a truncation, so an invalidation could wait forever.
+        putAttributes(r.answer(), changed);
+        return true;
     }
 
     private static Long time(int which, int set, int setNow, long seconds, int nanos) {

@@ -14,6 +14,8 @@ final class Node {
     /** The end and the time of the pending writes; 0 if there are none. */
     private long pendingEnd;
     private long pendingTimeNs;
+    /** The size to which another client has extended the file, until the kernel has it; otherwise 0. */
+    private long grownSize;
     private boolean removed;
     private boolean unlinkedHere;
 
@@ -55,6 +57,9 @@ final class Node {
     /** Caches attributes from the server unless newer ones have overtaken them. A restore can bring a removed inode back. */
     synchronized Attributes saw(Attributes fresh) {
         if (fresh.version() >= stored.version()) {
+            grownSize = fresh.size() > Math.max(stored.size(), pendingEnd)
+                    ? fresh.size()
+                    : Math.min(grownSize, fresh.size());
             stored = fresh;
             removed = false;
         }
@@ -71,6 +76,20 @@ final class Node {
         }
     }
 
+    synchronized long grownSize() {
+        return grownSize;
+    }
+
+    /** Records that the kernel has this size, and no page that ends earlier. */
+    synchronized void extendedTo(long size) {
+        grownSize = grownSize <= size ? 0 : grownSize;
+    }
+
+    /** Returns whether a reply with the attributes must wait for {@link KernelCache#refresh}. */
+    synchronized boolean hasGrownUnderReaders() {
+        return grownSize > 0 && file != null && file.handles.values().stream().anyMatch(handle -> handle.reads);
+    }
+
     synchronized void written(long end) {
         pendingEnd = Math.max(pendingEnd, end);
         pendingTimeNs = now();
@@ -78,11 +97,11 @@ final class Node {
 
     /** Ends the pending writes. The attributes are the result of their commit, or null if they were dropped. */
     synchronized void flushed(Attributes fresh) {
-        pendingEnd = 0;
-        pendingTimeNs = 0;
         if (fresh != null) {
             saw(fresh);
         }
+        pendingEnd = 0;
+        pendingTimeNs = 0;
     }
 
     /** Records that the server no longer has the inode. */

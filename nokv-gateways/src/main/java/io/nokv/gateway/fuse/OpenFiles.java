@@ -40,7 +40,7 @@ final class OpenFiles {
     }
 
     /** Creates and opens an empty file in one transaction, and counts one lookup of it. */
-    Created create(Mutation.Create create) {
+    Created create(Mutation.Create create, boolean reads) {
         int losses = syncs.losses();
         return session.call(current -> {
             long id = current.id();
@@ -57,7 +57,7 @@ final class OpenFiles {
                 file.sessionLosses = losses;
                 file.extentsVersion = attributes.version();
                 file.cachedVersion.set(attributes.version());
-                return new Created(known, addHandle(node, current));
+                return new Created(known, addHandle(node, current, reads));
             } finally {
                 file.lock.writeLock().unlock();
             }
@@ -69,7 +69,7 @@ final class OpenFiles {
      *
      * @throws Errno.Refusal ESTALE if another client has removed the file. The kernel then looks the name up again
      */
-    long open(Node node, boolean writes) {
+    long open(Node node, boolean reads, boolean writes) {
         FileState file = node.file();
         file.lock.writeLock().lock();
         try {
@@ -85,7 +85,7 @@ final class OpenFiles {
                 throw new Errno.Refusal(Errno.ESTALE);
             }
             data.dropStaleWrites(node);
-            return addHandle(node, session.current());
+            return addHandle(node, session.current(), reads);
         } finally {
             closeIfUnused(node);
             file.lock.writeLock().unlock();
@@ -98,9 +98,11 @@ final class OpenFiles {
         }
     }
 
-    private long addHandle(Node node, Session current) {
+    private long addHandle(Node node, Session current, boolean reads) {
         long handle = handles.incrementAndGet();
-        node.file().handles.put(handle, new FileState.Handle(current.restoreId()));
+        FileState.Handle state = new FileState.Handle(current.restoreId(), reads);
+        state.syncError.set(node.file().unreportedError);
+        node.file().handles.put(handle, state);
         return handle;
     }
 

@@ -81,6 +81,7 @@ final class Protocol {
     // Messages that nobody asked for.
     static final int NOTIFY_INVAL_INODE = 2;
     static final int NOTIFY_INVAL_ENTRY = 3;
+    static final int NOTIFY_STORE = 4;
 
     private Protocol() {}
 }

@@ -89,7 +89,7 @@ class SharedMountsTest {
     }
 
     /** Returns a client whose watches follow a mount that never changes. */
-    private static Namespace withoutEvents(Namespace target) {
+    static Namespace withoutEvents(Namespace target) {
         String quiet = target.registerMount("quiet-" + target.readVersion()).name();
         return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
                 (_, method, arguments) -> method.getName().equals("watchSubtree")
@@ -411,6 +411,57 @@ class SharedMountsTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         Files.writeString(file, " too", StandardOpenOption.APPEND);
         assertEquals("fits too", Files.readString(second.resolve("quota/f")));
+    }
+
+    @Test
+    void droppedWritesFailTheNextFsyncOfEveryDescriptor() throws IOException {
+        Path file = Files.writeString(Files.createDirectory(first.resolve("dropped")).resolve("f"), "fits");
+        client.setQuota(MOUNT, inode("/dropped"), 1_000, 0);
+        Descriptor writer = Descriptor.open(file, Descriptor.READ_WRITE);
+        try (Descriptor other = Descriptor.open(file, Descriptor.READ_WRITE)) {
+            writer.write("x".repeat(2_000));
+            // The change of the mode commits the writes, and no descriptor has reported the error afterwards.
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            try (Descriptor later = Descriptor.open(file, Descriptor.READ_WRITE)) {
+                assertEquals(-Errno.EDQUOT, other.call("fsync"));
+                assertEquals(-Errno.EDQUOT, later.call("fsync"));
+            }
+            assertEquals(0, other.call("fsync"));
+            try (Descriptor last = Descriptor.open(file, Descriptor.READ_WRITE)) {
+                assertEquals(0, last.call("fsync"));
+            }
+        } finally {
+            assertEquals(-Errno.EDQUOT, writer.call("close"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rename", "link", "exchange"})
+    void aNewNameHasTheBytesThatWereWrittenBefore(String call) throws IOException {
+        String from = Files.writeString(first.resolve(call + ".tmp"), "").toString();
+        Path to = first.resolve(call);
+        try (Descriptor writer = Descriptor.open(Path.of(from), Descriptor.READ_WRITE)) {
+            writer.write("complete");
+            assertEquals(0, call.equals("exchange")
+                    ? Linux.call("renameat2", 0, Files.createFile(to).toString(), 0, from, 2)
+                    : Linux.call(call, from, to.toString()));
+            assertEquals("complete", Files.readString(second.resolve(call)));
+        }
+    }
+
+    @Test
+    void aRenameKeepsItsTargetIfTheWritesAreRejected() throws IOException {
+        Path target = Files.writeString(Files.createDirectory(first.resolve("full")).resolve("f"), "good");
+        client.setQuota(MOUNT, inode("/full"), 1_000, 0);
+        Path temporary = Files.createFile(first.resolve("full/tmp"));
+        Descriptor writer = Descriptor.open(temporary, Descriptor.READ_WRITE);
+        try {
+            writer.write("x".repeat(2_000));
+            assertEquals(-Errno.EDQUOT, Linux.call("rename", temporary.toString(), target.toString()));
+        } finally {
+            writer.call("close");
+        }
+        assertEquals("good", Files.readString(target));
     }
 
     // ---- snapshots and clones -----------------------------------------------------------------------------------
