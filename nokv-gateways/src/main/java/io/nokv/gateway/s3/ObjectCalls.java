@@ -21,8 +21,10 @@ final class ObjectCalls {
 
     private final Objects objects;
     private final Uploads uploads;
+    private final boolean copySourcePlusIsSpace;
 
-    ObjectCalls(Objects objects, Uploads uploads) {
+    ObjectCalls(Objects objects, Uploads uploads, boolean copySourcePlusIsSpace) {
+        this.copySourcePlusIsSpace = copySourcePlusIsSpace;
         this.objects = objects;
         this.uploads = uploads;
     }
@@ -59,7 +61,8 @@ final class ObjectCalls {
     private Source source(Request request, Answer answer) {
         String source = HeaderText.decode(request.header(SOURCE));
         int query = source.indexOf('?');
-        String path = Uris.decode(query < 0 ? source : source.substring(0, query), false).replaceFirst("^/", "");
+        String path = Uris.decode(query < 0 ? source : source.substring(0, query), copySourcePlusIsSpace)
+                .replaceFirst("^/", "");
         Map<String, String> parameters = Uris.query(query < 0 ? null : source.substring(query + 1));
         int slash = path.indexOf('/');
         if (slash < 0 || !Set.of("versionId").containsAll(parameters.keySet())) {

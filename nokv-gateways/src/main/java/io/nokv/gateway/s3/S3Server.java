@@ -224,7 +224,7 @@ public final class S3Server implements AutoCloseable {
         }
         Uploads uploads = new Uploads(gateway, objects);
         BucketCalls bucketCalls = new BucketCalls(objects);
-        ObjectCalls objectCalls = new ObjectCalls(objects, uploads);
+        ObjectCalls objectCalls = new ObjectCalls(objects, uploads, options.copySourcePlusIsSpace());
         if (!call.hasBody()) {
             body.transferTo(OutputStream.nullOutputStream()); // Verifies the checksums.
         }

@@ -12,9 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param keys null to accept unsigned requests, which have the privileges of the gateway
  * @param rejectsBrowsers whether requests that a web page could have sent are rejected. Without keys, any page that the user visits could otherwise read
  *            and change the mount
+ * @param copySourcePlusIsSpace whether a plus sign in {@code x-amz-copy-source} stands for a space
  */
 public record S3ServerOptions(InetSocketAddress address, @Nullable SSLContext tls, @Nullable AccessKeys keys,
-        boolean rejectsBrowsers) {
+        boolean rejectsBrowsers, boolean copySourcePlusIsSpace) {
+    public S3ServerOptions(InetSocketAddress address, @Nullable SSLContext tls, @Nullable AccessKeys keys,
+            boolean rejectsBrowsers) {
+        this(address, tls, keys, rejectsBrowsers, false);
+    }
+
     /** Returns the options for plain HTTP on a loopback port, or on any free one for 0. */
     public static S3ServerOptions onLoopback(int port, @Nullable AccessKeys keys) {
         return new S3ServerOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), null, keys, false);

@@ -63,6 +63,10 @@ public final class S3Command extends GatewayCommand {
     @Option(names = "--insecure", description = "Allows connections from other machines without TLS or without access keys.")
     private boolean insecure;
 
+    @Option(names = "--copy-source-plus-as-space", description = "Decodes + in the source of a copy as a space, which s5cmd needs. "
+            + "By default it is a plus sign.")
+    private boolean copySourcePlusIsSpace;
+
     private @Nullable KeyFile keys;
 
     S3Command(Terminal terminal) {
@@ -124,7 +128,8 @@ public final class S3Command extends GatewayCommand {
         try {
             return S3Server.start(backend.server(), backend.mount(), backend.contents(),
                     new S3ServerOptions(new InetSocketAddress(listen, port),
-                            tls == null ? null : tls.operators().context(), users, anonymous && !insecure),
+                            tls == null ? null : tls.operators().context(), users, anonymous && !insecure,
+                            copySourcePlusIsSpace),
                     buckets);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));

@@ -406,4 +406,22 @@ class S3RequestsTest {
         fails("NoSuchUpload", send("GET", abandoned, ""));
         assertNoUploads();
     }
+
+    @Test
+    void aPlusInTheSourceOfACopyIsASpaceOnlyWithTheOption() throws Exception {
+        ok(send("PUT", "a%20b", "space"));
+        ok(send("PUT", "a+b", "plus"));
+        ok(send("PUT", "decoded", "", SOURCE, "bucket/a+b"));
+        assertEquals("plus", get("decoded"));
+        try (S3Server other = S3Server.start(database.namespace(), MOUNT, blobs,
+                new S3ServerOptions(S3ServerOptions.onLoopback(0, null).address(), null, null, false, true))) {
+            for (Map.Entry<String, String> source : Map.of("bucket/a+b", "space", "bucket%2Fa%2Bb", "plus")
+                    .entrySet()) {
+                ok(HTTP.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + other.port() + "/bucket/decoded"))
+                        .PUT(HttpRequest.BodyPublishers.noBody()).header(SOURCE, source.getKey()).build(),
+                        HttpResponse.BodyHandlers.ofString()));
+                assertEquals(source.getValue(), get("decoded"));
+            }
+        }
+    }
 }
