@@ -38,20 +38,22 @@ XATTR_MODE_REPLACE: XattrMode
 XATTR_MODE_UNSPECIFIED: XattrMode
 
 class ApplyRequest(_message.Message):
-    __slots__ = ["change", "conditions", "parents", "path", "request_id", "to_path"]
+    __slots__ = ["change", "conditions", "parents", "path", "replace", "request_id", "to_path"]
     CHANGE_FIELD_NUMBER: _ClassVar[int]
     CONDITIONS_FIELD_NUMBER: _ClassVar[int]
     PARENTS_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     TO_PATH_FIELD_NUMBER: _ClassVar[int]
     change: TransactStep
     conditions: _containers.RepeatedCompositeFieldContainer[EntryCondition]
     parents: NewInodeSpec
     path: PathSpec
+    replace: bool
     request_id: RequestId
     to_path: PathSpec
-    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., change: _Optional[_Union[TransactStep, _Mapping]] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ..., to_path: _Optional[_Union[PathSpec, _Mapping]] = ..., parents: _Optional[_Union[NewInodeSpec, _Mapping]] = ..., conditions: _Optional[_Iterable[_Union[EntryCondition, _Mapping]]] = ...) -> None: ...
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., change: _Optional[_Union[TransactStep, _Mapping]] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ..., to_path: _Optional[_Union[PathSpec, _Mapping]] = ..., parents: _Optional[_Union[NewInodeSpec, _Mapping]] = ..., conditions: _Optional[_Iterable[_Union[EntryCondition, _Mapping]]] = ..., replace: bool = ...) -> None: ...
 
 class AuthorityInfo(_message.Message):
     __slots__ = ["directory", "era", "owner", "successor"]

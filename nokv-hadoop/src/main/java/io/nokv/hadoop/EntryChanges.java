@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,19 +56,27 @@ final class EntryChanges {
      *
      * @param parentMode the mode of the missing parents; null if the parent must exist
      * @param mustExist whether the call fails unless it replaces a file
+     * @param keepsProtection whether the new file takes the owner, mode and ACL of the one that it replaces
      */
-    Attributes createFile(MountPath path, int mode, @Nullable Integer parentMode, boolean replace, boolean mustExist) {
+    Attributes createFile(MountPath path, int mode, @Nullable Integer parentMode, boolean replace, boolean mustExist,
+            boolean keepsProtection) {
         String mount = path.writableMount();
         if (path.isRoot()) {
             throw new NamespaceException(Reason.ALREADY_EXISTS, "the path is the root directory of a mount");
         }
         List<Operation> steps = new ArrayList<>();
-        if (replace) {
+        Change create = creation(path, FileType.FILE, mode, parentMode);
+        if (replace && keepsProtection) {
+            create = create.replacing();
+            if (mustExist) {
+                steps.add(new Query.LookupPath(mount, path.entry()));
+            }
+        } else if (replace) {
             Change unlink = Change.unlink(mount, path.entry());
             steps.add(mustExist ? unlink : unlink.allowingFailure());
         }
         int creation = steps.size();
-        steps.add(creation(path, FileType.FILE, mode, parentMode));
+        steps.add(create);
         steps.add(new Mutation.WriteContent(mount, Mutation.resultOf(creation),
                 new ContentChange.Replace(MountContents.EMPTY)));
         return namespace.transact(steps, null).get(creation + 1).entry().attributes();

@@ -263,9 +263,12 @@ public final class NokvFileSystem extends FileSystem {
             }
             MountContents contents = connection.contents(file.writableMount());
             Integer parentMode = createParents ? (int) masked(null, FsPermission.getDirDefault()).toShort() : null;
+            // Hadoop passes the default if the program names no permission.
+            boolean keepsProtection = permission.toShort() == masked(null, FsPermission.getFileDefault()).toShort();
             Attributes created;
             try {
-                created = changes.createFile(file, permission.toShort(), parentMode, replaces, !mayCreate);
+                created = changes.createFile(file, permission.toShort(), parentMode, replaces, !mayCreate,
+                        keepsProtection);
             } catch (NamespaceException e) {
                 if (appends && e.reason() == Reason.ALREADY_EXISTS) {
                     return appendTo(file);

@@ -12,11 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param mutation has 0 for each inode and null for each name that a path replaces
  * @param path replaces the parent and name of the mutation, or its inode; for a rename or link, those of the source. Null for none
  * @param toPath replaces the new parent and name of a rename or link; null for none
- * @param parents the attributes of the missing directories above the new name, which are then created; null to fail with NOT_FOUND
+ * @param parents the attributes of the missing directories above the new name, which are then created; null to fail with NOT_FOUND. See also
+ *     {@link #ifImplied}
  * @param mayFail whether a rejection leaves the other steps of a transaction alone, as with {@link MayFail}
+ * @param replaces see {@link #replacing}
  */
 public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable EntryPath toPath,
-        @Nullable NewInode parents, List<Condition> conditions, boolean mayFail) implements Operation {
+        @Nullable NewInode parents, List<Condition> conditions, boolean mayFail,
+        boolean replaces) implements Operation {
     public static final int MAX_CONDITIONS = 64;
 
     /** @throws NamespaceException TOO_LARGE with more than {@link #MAX_CONDITIONS} */
@@ -28,6 +31,11 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
                     "a change can have at most " + MAX_CONDITIONS + " conditions, not " + conditions.size()
                             + "; to check more, use a transaction with `require` steps");
         }
+    }
+
+    public Change(Mutation mutation, @Nullable EntryPath path, @Nullable EntryPath toPath, @Nullable NewInode parents,
+            List<Condition> conditions, boolean mayFail) {
+        this(mutation, path, toPath, parents, conditions, mayFail, false);
     }
 
     public static Change of(Mutation mutation) {
@@ -64,22 +72,35 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
 
     /** Returns this change with a {@link #path}. */
     public Change at(EntryPath entry) {
-        return new Change(mutation, entry, toPath, parents, conditions, mayFail);
+        return new Change(mutation, entry, toPath, parents, conditions, mayFail, replaces);
     }
 
     /** Returns this change with a {@link #toPath}. */
     public Change to(EntryPath destination) {
-        return new Change(mutation, path, destination, parents, conditions, mayFail);
+        return new Change(mutation, path, destination, parents, conditions, mayFail, replaces);
     }
 
     public Change creatingParents(NewInode directory) {
-        return new Change(mutation, path, toPath, directory, conditions, mayFail);
+        return new Change(mutation, path, toPath, directory, conditions, mayFail, replaces);
+    }
+
+    /**
+     * Makes the removal of a directory fail with CONDITION_FAILED if something is attached to it, or if {@link #creatingParents} with these attributes
+     * would give it another owner, mode or ACL.
+     */
+    public Change ifImplied(NewInode directory) {
+        return creatingParents(directory);
+    }
+
+    /** Makes the creation of a regular file unlink its name first. The new file takes the owner, mode and ACL of a regular file that had the name. */
+    public Change replacing() {
+        return new Change(mutation, path, toPath, parents, conditions, mayFail, true);
     }
 
     /** Returns this change with further conditions, all of which must hold. */
     public Change when(Condition... more) {
         return new Change(mutation, path, toPath, parents, Stream.concat(conditions.stream(), Stream.of(more)).toList(),
-                mayFail);
+                mayFail, replaces);
     }
 
     /** Requires that the entry still has the inode and the version that the caller has read. */
@@ -88,7 +109,7 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
     }
 
     public Change allowingFailure() {
-        return new Change(mutation, path, toPath, parents, conditions, true);
+        return new Change(mutation, path, toPath, parents, conditions, true, replaces);
     }
 
     @Override

@@ -168,6 +168,7 @@ class PathsTest {
         for (Change change : List.of(create("/"), Change.of(byInode).at(at("/f")), create("/f").to(at("/g")),
                 create("/f").at(at("/f").with(Symlinks.ALL)), create("/a/f").creatingParents(FILE),
                 Change.of(byInode).creatingParents(DIRECTORY), create("/f").at(EntryPath.below(-1, "f")),
+                Change.unlink(MOUNT, at("/a/f")).replacing(), Change.create(MOUNT, at("/a/f"), DIRECTORY).replacing(),
                 Change.unlink(MOUNT, at("/a/f")).creatingParents(DIRECTORY), Change.of(create("/f").mutation()),
                 create("/f").when(Condition.absent().ofDestination()))) {
             assertEquals(Reason.INVALID_ARGUMENT, rejection(change), change::toString);

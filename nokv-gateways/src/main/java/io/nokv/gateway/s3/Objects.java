@@ -272,8 +272,7 @@ final class Objects {
                 if (name.isFolder()) {
                     steps.add(Change.create(mount, path, DIRECTORY).creatingParents(DIRECTORY).allowingFailure());
                 } else {
-                    steps.add(Change.unlink(mount, path).allowingFailure());
-                    steps.add(Change.create(mount, path, FILE).creatingParents(DIRECTORY));
+                    steps.add(Change.create(mount, path, FILE).creatingParents(DIRECTORY).replacing());
                     long file = Mutation.resultOf(steps.size() - 1);
                     steps.addAll(MountContents.replace(mount, file, data.content()));
                     addXattrs(steps, file, described);
@@ -327,7 +326,7 @@ final class Objects {
                 value.getBytes(StandardCharsets.UTF_8), XattrMode.ANY)));
     }
 
-    /** Removes an object, if there is one, and the directories that it leaves empty. */
+    /** Removes an object, if there is one, and the implied directories that it leaves empty. */
     void delete(String bucket, String key, Preconditions conditions) {
         ObjectKey name = ObjectKey.of(key);
         try {
@@ -338,7 +337,7 @@ final class Objects {
                             .of(new ObjectKey(names.subList(0, length), false).path(bucketName(bucket)))
                             .with(EntryPath.Symlinks.NONE);
                     if (length < names.size()) {
-                        steps.add(Change.removeDir(mount, path).allowingFailure());
+                        steps.add(Change.removeDir(mount, path).ifImplied(DIRECTORY).allowingFailure());
                     } else {
                         steps.add(name.isFolder() ? Change.removeDir(mount, path) : Change.unlink(mount, path));
                     }

@@ -289,7 +289,8 @@ final class Uploads {
             page.items().forEach(item -> steps.add(new Mutation.Unlink(mount, directory, item.name())));
             if (page.next() == null) {
                 steps.add(Change.removeDir(mount, path(id)));
-                steps.add(new MayFail(new Mutation.RemoveDir(mount, Namespace.ROOT_INODE, FileName.of(DIRECTORY))));
+                steps.add(Change.removeDir(mount, EntryPath.of("/" + DIRECTORY)).ifImplied(PRIVATE_DIRECTORY)
+                        .allowingFailure());
             }
             namespace.transact(steps, null);
         } while (page.next() != null);

@@ -111,7 +111,7 @@ public final class WirePaths {
             out.setParents(WireRequests.spec(change.parents()));
         }
         change.conditions().forEach(condition -> out.addConditions(condition(condition)));
-        return out.build();
+        return out.setReplace(change.replaces()).build();
     }
 
     /** Decodes a change. Error messages call it step {@code index}. */
@@ -121,7 +121,8 @@ public final class WirePaths {
         request.getConditionsList().forEach(condition -> conditions.add(condition(condition)));
         return new Change(mutation(request.getChange(), index), request.hasPath() ? path(request.getPath()) : null,
                 request.hasToPath() ? path(request.getToPath()) : null,
-                request.hasParents() ? WireRequests.newInode(request.getParents()) : null, conditions, false);
+                request.hasParents() ? WireRequests.newInode(request.getParents()) : null, conditions, false,
+                request.getReplace());
     }
 
     /** Decodes a mutation whose names may be unset. */

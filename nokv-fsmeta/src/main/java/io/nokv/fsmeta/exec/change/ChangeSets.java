@@ -5,6 +5,7 @@ import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.Anchors;
+import io.nokv.fsmeta.exec.mount.Attachments;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.JournaledMounts;
 import io.nokv.fsmeta.exec.mount.LedMounts;
@@ -50,6 +51,7 @@ public final class ChangeSets {
     public final Anchors anchors;
     public final Horizons horizons;
     final BlobReferences blobs;
+    final Attachments attachments;
     final FirstNames firstNames = new FirstNames();
 
     /** @param isRestoring tests whether a large restore is running in a mount */
@@ -80,6 +82,7 @@ public final class ChangeSets {
         this.columns = columns;
         this.liveSessions = new LiveSessions(runner);
         this.anchors = new Anchors(runner);
+        this.attachments = new Attachments(runner);
         this.horizons = new Horizons(runner);
         this.blobs = new BlobReferences(ports, expiry);
         this.isRestoring = isRestoring;

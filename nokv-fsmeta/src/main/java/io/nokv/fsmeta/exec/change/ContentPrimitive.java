@@ -7,15 +7,15 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.UploadHeaders;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.content.ContentReads;
 import io.nokv.fsmeta.exec.content.ExtentEdit;
 import io.nokv.fsmeta.exec.content.StoredContent;
-import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.XattrRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -60,7 +60,7 @@ final class ContentPrimitive {
                 mtime, ctime,
                 b.createdNs(), b.target(), b.hasXattrs(), hasContent,
                 b.facts().after(content.size != b.size(), false, false), 0);
-        return w.change().changesBytes() ? content.withoutStaleEtag(b, after) : after;
+        return w.change().changesBytes() ? content.withoutStaleXattrs(b, after) : after;
     }
 
     /** Gives a new file a content that has no rows of extents. Returns whether the file has a content row now. */
@@ -78,35 +78,46 @@ final class ContentPrimitive {
         }
         ContentPrimitive content = new ContentPrimitive(m, inode, before);
         content.truncate(after.size());
-        return content.withoutStaleEtag(before, after.withContent(content.edit.finish(content.head)));
+        return content.withoutStaleXattrs(before, after.withContent(content.edit.finish(content.head)));
     }
 
-    /** Removes the attribute user.etag, which an import sets, if it described the old bytes. One that this transaction has set describes the new ones. */
-    private InodeBody withoutStaleEtag(InodeBody before, InodeBody after) {
+    /** Removes the attributes with which an import or an upload described the old bytes. One that this transaction has set describes the new ones. */
+    private InodeBody withoutStaleXattrs(InodeBody before, InodeBody after) {
         ContentRecord old = stored.record();
         boolean wasLocation = old.kind() == Content.Kind.LOCATION;
         boolean isSameObject = wasLocation && old.location().equals(head.location()) && size == before.size()
                 && (head.etag().isEmpty() || head.etag().equals(old.etag()));
-        byte[] key = Keys.xattr(m.mount, inode, ETAG);
-        if (!before.hasXattrs() || (!wasLocation && old.checksum().isEmpty()) || isSameObject
-                || m.txn.written(key) != null) {
-            return after;
-        }
-        byte[] row = m.txn.get(key);
-        if (row == null) {
-            return after;
-        }
-        byte[] value = NamespaceReads.decoded(key, row, XattrRecord::decode).value();
-        String etag = new String(value, StandardCharsets.UTF_8);
         // A conversion to extents keeps the bytes, and so the checksum.
-        boolean isConverted = !old.checksum().isEmpty() && old.checksum().equals(head.checksum());
-        boolean isStale = hasEtag(old, etag) || (wasLocation && head.kind() != Content.Kind.LOCATION);
-        if (!isStale || hasEtag(head, etag) || (isConverted && head.kind() == Content.Kind.EXTENTS)) {
+        boolean keepsChecksum = !old.checksum().isEmpty() && old.checksum().equals(head.checksum());
+        if (!before.hasXattrs() || (!wasLocation && old.checksum().isEmpty()) || isSameObject
+                || (keepsChecksum && head.kind() == Content.Kind.EXTENTS)) {
             return after;
         }
-        m.txn.delete(key);
-        IndexEntries.changed(m, inode, ETAG, value, null);
-        return after.withXattrs(!m.reads.storedXattrs(inode).isEmpty());
+        List<Xattr> xattrs = m.reads.storedXattrs(inode);
+        boolean replacesUpload = !keepsChecksum && (old.checksum().startsWith("etag:")
+                || xattrs.stream().anyMatch(xattr -> isStaleEtag(xattr) || UploadHeaders.isHeader(xattr.name())));
+        boolean hasXattrs = false;
+        for (Xattr xattr : xattrs) {
+            byte[] key = Keys.xattr(m.mount, inode, xattr.name());
+            if ((isStaleEtag(xattr) || (replacesUpload && UploadHeaders.describesBytes(xattr.name())))
+                    && m.txn.written(key) == null) {
+                m.txn.delete(key);
+                IndexEntries.changed(m, inode, xattr.name(), xattr.value(), null);
+            } else {
+                hasXattrs = true;
+            }
+        }
+        return after.withXattrs(hasXattrs);
+    }
+
+    private boolean isStaleEtag(Xattr xattr) {
+        if (!xattr.name().equals(ETAG)) {
+            return false;
+        }
+        ContentRecord old = stored.record();
+        String etag = new String(xattr.value(), StandardCharsets.UTF_8);
+        return !hasEtag(head, etag) && (hasEtag(old, etag)
+                || (old.kind() == Content.Kind.LOCATION && head.kind() != Content.Kind.LOCATION));
     }
 
     private static boolean hasEtag(ContentRecord content, String etag) {

@@ -106,7 +106,7 @@ public final class CreatePrimitive {
     }
 
     /** As Linux gives them in a directory with the setgid bit. */
-    private static NewInode inherited(MountChanges m, long parent, NewInode n) {
+    static NewInode inherited(MountChanges m, long parent, NewInode n) {
         Attributes from = m.checkedAttributes(parent);
         if ((from.mode() & SETGID) == 0) {
             return n;

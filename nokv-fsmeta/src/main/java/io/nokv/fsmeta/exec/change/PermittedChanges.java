@@ -11,12 +11,15 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -171,11 +174,26 @@ final class PermittedChanges {
         if (directory == null) {
             return changes.apply(c);
         }
+        Creation made = creation(directory, n);
+        return together(() -> {
+            MutationResult result = changes.apply(new Mutation.Create(c.mount(), c.parent(), c.name(), made.inode));
+            long inode = result.entry().inode();
+            made.acls.forEach(acl -> changes
+                    .apply(new Mutation.SetXattr(c.mount(), inode, acl.name(), acl.value(), Mutation.XattrMode.ANY)));
+            return made.acls.isEmpty() ? result : new MutationResult(0, m.reads.entryOf(inode), null, false);
+        });
+    }
+
+    /** The attributes of a new inode, and its ACLs in the order of their names. */
+    record Creation(NewInode inode, List<Xattr> acls) {}
+
+    /** Returns the result of creating {@code n} in a directory under this identity. */
+    Creation creation(Attributes directory, NewInode n) {
         boolean isDirectory = n.type() == FileType.DIRECTORY;
         boolean inherits = (directory.mode() & Permissions.SETGID) != 0;
         int group = inherits ? directory.gid() : may.who.gid();
         int mode = n.mode();
-        PosixAcl of = n.type() == FileType.SYMLINK ? null : acl(c.parent(), PosixAcl.DEFAULT);
+        PosixAcl of = n.type() == FileType.SYMLINK ? null : acl(directory.inode(), PosixAcl.DEFAULT);
         PosixAcl access = null;
         if (of != null) {
             PosixAcl.Inherited inherited = of.inherit(mode);
@@ -189,23 +207,16 @@ final class PermittedChanges {
         } else if (!isDirectory && (mode & 02010) == 02010 && !may.maySetGroup(group)) {
             mode &= ~Permissions.SETGID;
         }
-        Mutation.Create made = new Mutation.Create(c.mount(), c.parent(), c.name(), new NewInode(n.type(), mode,
+        List<Xattr> acls = new ArrayList<>(0);
+        if (access != null) {
+            acls.add(new Xattr(PosixAcl.ACCESS, access.encode()));
+        }
+        if (isDirectory && of != null) {
+            acls.add(new Xattr(PosixAcl.DEFAULT, of.encode()));
+        }
+        return new Creation(new NewInode(n.type(), mode,
                 may.who.uid(), group, n.size(), n.rdev(), n.times(), n.target())
-                .withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())));
-        PosixAcl own = access;
-        return together(() -> {
-            MutationResult result = changes.apply(made);
-            long inode = result.entry().inode();
-            boolean more = own != null;
-            if (own != null) {
-                put(c.mount(), inode, PosixAcl.ACCESS, own);
-            }
-            if (isDirectory && of != null) {
-                put(c.mount(), inode, PosixAcl.DEFAULT, of);
-                more = true;
-            }
-            return more ? new MutationResult(0, m.reads.entryOf(inode), null, false) : result;
-        });
+                .withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())), acls);
     }
 
     private PosixAcl acl(long inode, XattrName name) {
@@ -214,10 +225,6 @@ final class PermittedChanges {
         return row == null
                 ? null
                 : PosixAcl.stored(NamespaceReads.decoded(key, row, XattrRecord::decode).value());
-    }
-
-    private void put(String mount, long inode, XattrName name, PosixAcl acl) {
-        changes.apply(new Mutation.SetXattr(mount, inode, name, acl.encode(), Mutation.XattrMode.ANY));
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------
@@ -304,7 +311,10 @@ final class PermittedChanges {
             if (of.type() == FileType.DIRECTORY && (of.mode() & Permissions.STICKY) != 0) {
                 may.requireOwner(of);
             }
-            may.require(of, Permissions.WRITE);
+            // As in writeContent, the owner may complete a read-only file in the transaction that creates it.
+            if (of.isDirectory() || of.version() != 0 || of.createdNs() != m.nowNs() || !may.owns(of)) {
+                may.require(of, Permissions.WRITE);
+            }
         } else if (name.equals(PosixAcl.ACCESS.toString()) || name.equals(PosixAcl.DEFAULT.toString())) {
             may.requireOwner(of);
         } else if (!may.who.isRoot()) {

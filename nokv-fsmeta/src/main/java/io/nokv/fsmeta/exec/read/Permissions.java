@@ -105,7 +105,7 @@ public final class Permissions {
     }
 
     /** Returns the access ACL that is enforced for an inode, or null. */
-    static byte @Nullable [] acl(NamespaceReads reads, Attributes of) {
+    public static byte @Nullable [] acl(NamespaceReads reads, Attributes of) {
         byte[] key = Keys.xattr(reads.mount, of.inode(), PosixAcl.ACCESS);
         byte[] row = reads.view.get(key);
         return row == null

@@ -85,10 +85,15 @@ record Operands(Operand source, @Nullable Operand destination) {
             throw invalid("the field `parents` (the attributes for missing parent directories) must have the type"
                     + " DIRECTORY, not " + parents.type());
         }
-        if (parents != null
+        if (parents != null && !(change.mutation() instanceof Mutation.RemoveDir)
                 && (change.mutation() instanceof Mutation.Create ? change.path() : change.toPath()) == null) {
             throw invalid(
-                    "the field `parents` is allowed only if the call creates, links or renames an entry by " + "path");
+                    "the field `parents` is allowed only if the call creates, links or renames an entry by path,"
+                            + " or removes a directory");
+        }
+        if (change.replaces() && !(change.mutation() instanceof Mutation.Create c && c.inode() != null
+                && c.inode().type() == FileType.FILE)) {
+            throw invalid("the field `replace` is allowed only if the call creates a regular file");
         }
         if (change.mutation() instanceof Mutation.Rename r && !Objects.equals(r.mount(), r.toMount())) {
             throw new NamespaceException(Reason.CROSS_MOUNT,

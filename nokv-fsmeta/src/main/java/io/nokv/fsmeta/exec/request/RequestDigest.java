@@ -101,7 +101,7 @@ final class RequestDigest {
             case Query.Lookup l -> name(out.u8('l').u64(l.parent()), l.name());
             case Query.GetAttr g -> out.u8('g').u64(g.inode());
             case Change c -> {
-                write(out.u8('P').u8(c.mayFail() ? 1 : 0), c.mutation());
+                write(out.u8('P').u8((c.mayFail() ? 1 : 0) | (c.replaces() ? 2 : 0)), c.mutation());
                 path(out.u8('/'), c.path());
                 path(out, c.toPath());
                 newInode(out, c.parents());

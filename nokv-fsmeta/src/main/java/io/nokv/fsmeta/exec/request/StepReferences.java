@@ -51,7 +51,7 @@ final class StepReferences {
                     c.conditions().isEmpty()
                             ? c.conditions()
                             : c.conditions().stream().map(condition -> map(condition, inodes)).toList(),
-                    c.mayFail());
+                    c.mayFail(), c.replaces());
             case Query.LookupPath l -> new Query.LookupPath(l.mount(), map(l.path(), inodes));
             case Query.Require r -> new Query.Require(r.mount(), map(r.condition(), inodes));
             case Query.Lookup l -> new Query.Lookup(l.mount(), inodes.applyAsLong(l.parent()), l.name());

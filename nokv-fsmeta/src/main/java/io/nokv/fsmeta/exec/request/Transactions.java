@@ -25,6 +25,8 @@ import io.nokv.fsmeta.api.ResponseLimit;
 import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
+import io.nokv.fsmeta.exec.change.FileReplacement;
+import io.nokv.fsmeta.exec.change.ImpliedDirectories;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.journal.Claims;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -329,7 +331,7 @@ public final class Transactions {
                 case MayFail m -> attempt(changes, guarded, m.mutation(), before);
                 case Change change -> {
                     Mutation mutation = prepare(changes, guarded, change);
-                    yield guarded.run(mutation, () -> changes.applyOfClient(mutation, false));
+                    yield guarded.run(mutation, () -> applyPrepared(changes, change, mutation));
                 }
                 case Query.LookupPath l ->
                     read(new PathResolver(changes, guarded, directories, l.mount()).entry(l.path()));
@@ -364,6 +366,19 @@ public final class Transactions {
         return new PathSteps(new PathResolver(changes, guarded, directories, change.mount())).prepare(change);
     }
 
+    /** Applies the mutation to which a step has been reduced. If it fails, the caller rolls the step back. */
+    private static MutationResult applyPrepared(ChangeSet changes, Operation step, Mutation mutation) {
+        if (step instanceof Change change) {
+            if (change.replaces() && mutation instanceof Mutation.Create create) {
+                return FileReplacement.apply(changes, create);
+            }
+            if (change.parents() != null && mutation instanceof Mutation.RemoveDir remove) {
+                ImpliedDirectories.require(changes, remove, change.parents());
+            }
+        }
+        return changes.applyOfClient(mutation, false);
+    }
+
     /** Runs a mutation or a {@link Change} that may fail. A rejection leaves the transaction as it was. */
     private MutationResult attempt(ChangeSet changes, GuardedSteps guarded, Operation step,
             List<MutationResult> before) {
@@ -375,7 +390,7 @@ public final class Transactions {
                     ? prepare(changes, guarded, byPath)
                     : (Mutation) resolved;
             resolved = change;
-            return guarded.run(change, () -> changes.applyOfClient(change, false));
+            return guarded.run(change, () -> applyPrepared(changes, step, change));
         } catch (NamespaceException e) {
             if (e.reason().retryable()) {
                 throw e;

@@ -48,6 +48,11 @@ record ContentCopy(String mount, StoredContent source, long size, long mtimeNs) 
         boolean done = source.record().isPaged()
                 ? target.record().kind() == Content.Kind.EXTENTS
                 : source.isSameAs(target);
+        String checksum = target.record().checksum();
+        if (done && !checksum.isEmpty() && !checksum.equals(source.record().checksum())) {
+            // A range would otherwise count as the overwrite of an upload, and remove the headers that were just restored.
+            return List.of(change(target, new ContentChange.SetChecksum("")));
+        }
         Content content = source.record().toContent(size, source.record().extents());
         return done
                 ? List.of()

@@ -1,0 +1,57 @@
+package io.nokv.fsmeta.exec.change;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.UploadHeaders;
+import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
+import io.nokv.fsmeta.exec.read.Permissions;
+import java.util.List;
+
+/** The check that an empty directory exists only because a path led through it, so that removing it and creating it again loses nothing. */
+public final class ImpliedDirectories {
+    private ImpliedDirectories() {}
+
+    /**
+     * Checks the directory of a removal. It leaves any other obstacle to the removal itself.
+     *
+     * @param template the attributes with which the caller creates missing parents
+     * @throws NamespaceException CONDITION_FAILED if the directory is not implied
+     */
+    public static void require(ChangeSet changes, Mutation.RemoveDir remove, NewInode template) {
+        MutationChecks.check(remove);
+        MountChanges m = changes.on(remove.mount());
+        Permissions.ofCall(m.reads, remove.parent(), Permissions.SEARCH);
+        Found found = m.reads.dentry(remove.parent(), remove.name());
+        if (found == null || !found.isDirectory() || m.reads.requireDirectory(found.inode()).state().entries() != 0) {
+            return;
+        }
+        if (!matches(m, m.reads.attributes(found), recreation(m, remove.parent(), template))
+                || !changes.shared.attachments.of(m.reads, found.inode()).isEmpty()) {
+            throw new NamespaceException(Reason.CONDITION_FAILED, "directory " + remove.name() + " of mount "
+                    + remove.mount() + " is not implied: it has its own owner, mode or extended attributes,"
+                    + " or something is attached to it");
+        }
+    }
+
+    private static PermittedChanges.Creation recreation(MountChanges m, long parent, NewInode template) {
+        Identity who = CallContext.current().identity();
+        return who != null
+                ? new PermittedChanges(m.changes, m, who, false).creation(m.checkedAttributes(parent), template)
+                : new PermittedChanges.Creation(
+                        template.inheritsGroup() ? CreatePrimitive.inherited(m, parent, template) : template,
+                        List.of());
+    }
+
+    private static boolean matches(MountChanges m, Attributes directory, PermittedChanges.Creation again) {
+        NewInode inode = again.inode();
+        // S3 clients send a content type with every folder marker, so that header is no sign of intent.
+        return directory.mode() == inode.mode() && directory.uid() == inode.uid() && directory.gid() == inode.gid()
+                && m.reads.xattrs(directory.inode()).stream().filter(xattr -> !UploadHeaders.isHeader(xattr.name()))
+                        .toList().equals(again.acls());
+    }
+}
