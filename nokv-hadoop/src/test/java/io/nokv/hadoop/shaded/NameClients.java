@@ -3,7 +3,9 @@ package io.nokv.hadoop.shaded;
 import static io.nokv.hadoop.shaded.NameCall.DONE;
 import static io.nokv.hadoop.shaded.NameCall.EXISTS;
 import static io.nokv.hadoop.shaded.NameCall.MISSING;
+import static io.nokv.hadoop.shaded.NameCall.OVER_QUOTA;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.hadoop.NokvFileSystem;
 import io.nokv.hadoop.shaded.NameCall.Action;
@@ -20,11 +22,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Options;
+import org.apache.hadoop.fs.permission.FsPermission;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The translation of a {@link NameCall} for each of the four clients. */
@@ -39,7 +44,7 @@ final class NameClients implements AutoCloseable {
     }
 
     Client fuse(Path shared) {
-        return new Client("fuse", EnumSet.allOf(Action.class), false, call -> {
+        return new Client("fuse", EnumSet.complementOf(EnumSet.of(Action.HEAD)), false, call -> {
             try {
                 return callFuse(shared, call);
             } catch (NoSuchFileException e) {
@@ -66,6 +71,18 @@ final class NameClients implements AutoCloseable {
                     return listing(entries.map(entry -> entry.getFileName().toString()));
                 }
             }
+            case STAT -> {
+                Map<String, Object> stat = Files.readAttributes(path, "unix:mode,uid,gid");
+                assertEquals(stat.get("uid"), stat.get("gid"), "the group of " + path);
+                return Integer.toOctalString((int) stat.get("mode") & 07777) + " " + stat.get("uid");
+            }
+            case PROTECT -> {
+                String[] protection = call.argument().split(" ", -1);
+                Files.setAttribute(path, "unix:mode", Integer.parseInt(protection[0], 8));
+                Files.setAttribute(path, "unix:uid", Integer.valueOf(protection[1]));
+                Files.setAttribute(path, "unix:gid", Integer.valueOf(protection[1]));
+            }
+            case HEAD -> throw new IllegalArgumentException("a file has no headers");
             case WRITE -> Files.writeString(path, call.argument());
             case CREATE -> Files.writeString(path, call.argument(), StandardOpenOption.CREATE_NEW);
             case APPEND -> Files.writeString(path, call.argument(), StandardOpenOption.APPEND);
@@ -102,7 +119,11 @@ final class NameClients implements AutoCloseable {
                         return "%s"
                     except FileExistsError:
                         return "%s"
-                """.formatted(DONE, MISSING, EXISTS));
+                    except nokv.NokvError as error:
+                        if error.reason != "QUOTA_EXCEEDED":
+                            raise
+                        return "%s"
+                """.formatted(DONE, MISSING, EXISTS, OVER_QUOTA));
         return new Client("python",
                 EnumSet.of(Action.READ, Action.LIST, Action.WRITE, Action.CREATE, Action.RENAME, Action.UNLINK), false,
                 call -> python
@@ -110,11 +131,15 @@ final class NameClients implements AutoCloseable {
     }
 
     static Client s3(S3Client s3) {
-        return new Client("s3", EnumSet.of(Action.READ, Action.LIST, Action.WRITE, Action.CREATE, Action.UNLINK), true,
+        return new Client("s3",
+                EnumSet.of(Action.READ, Action.LIST, Action.WRITE, Action.CREATE, Action.UNLINK, Action.HEAD), true,
                 call -> {
                     try {
                         return callS3(s3, call);
                     } catch (S3Exception e) {
+                        if ("QuotaExceeded".equals(e.awsErrorDetails().errorCode())) {
+                            return OVER_QUOTA;
+                        }
                         return switch (e.statusCode()) {
                             case 404 -> MISSING;
                             case 412 -> EXISTS;
@@ -140,23 +165,30 @@ final class NameClients implements AutoCloseable {
                 s3.headObject(head -> head.bucket(BUCKET).key(key)); // DeleteObject does not report a missing key.
                 s3.deleteObject(delete -> delete.bucket(BUCKET).key(key));
             }
+            case HEAD -> {
+                HeadObjectResponse object = s3.headObject(head -> head.bucket(BUCKET).key(key));
+                return object.metadata().get("label") + " " + object.metadata().get("mtime") + " "
+                        + object.contentEncoding();
+            }
             default -> s3.putObject(
-                    put -> put.bucket(BUCKET).key(key).ifNoneMatch(call.action() == Action.CREATE ? "*" : null),
+                    put -> put.bucket(BUCKET).key(key).ifNoneMatch(call.action() == Action.CREATE ? "*" : null)
+                            .metadata(Map.of("label", call.tag(), "mtime", call.tag())).contentEncoding(call.tag()),
                     RequestBody.fromString(call.argument()));
         }
         return DONE;
     }
 
     static Client hadoop(NokvFileSystem files) {
-        return new Client("hadoop", EnumSet.complementOf(EnumSet.of(Action.LINK, Action.HOLD)), true, call -> {
-            try {
-                return callHadoop(files, call);
-            } catch (FileNotFoundException e) {
-                return MISSING;
-            } catch (org.apache.hadoop.fs.FileAlreadyExistsException e) {
-                return EXISTS;
-            }
-        });
+        return new Client("hadoop",
+                EnumSet.complementOf(EnumSet.of(Action.LINK, Action.HOLD, Action.STAT, Action.HEAD)), true, call -> {
+                    try {
+                        return callHadoop(files, call);
+                    } catch (FileNotFoundException e) {
+                        return MISSING;
+                    } catch (org.apache.hadoop.fs.FileAlreadyExistsException e) {
+                        return EXISTS;
+                    }
+                });
     }
 
     private static org.apache.hadoop.fs.Path hadoopPath(String name) {
@@ -176,6 +208,11 @@ final class NameClients implements AutoCloseable {
             }
             case UNLINK -> {
                 return files.delete(path, false) ? DONE : MISSING;
+            }
+            case PROTECT -> {
+                String[] protection = call.argument().split(" ", -1);
+                files.setPermission(path, new FsPermission(protection[0]));
+                files.setOwner(path, protection[1], protection[1]);
             }
             case TRUNCATE -> files.truncate(path, Long.parseLong(call.argument()));
             case RENAME -> files.rename(path, hadoopPath(call.argument()), Options.Rename.OVERWRITE);

@@ -18,14 +18,38 @@ final class NameModel {
     private static final String KEEP = "keep";
     private static final List<String> NAMES = List.of("a", "b");
 
-    /** A file's bytes by each of its paths. Links share the object. */
-    private final Map<String, StringBuilder> files = new TreeMap<>();
+    /** An inode. The headers are null unless S3 has set them. */
+    private static final class File {
+        String bytes;
+        String protection;
+        String label;
+        /** The value of the headers that describe the bytes. */
+        String description;
+
+        File(String protection, NameCall write, NameCall.Client client) {
+            this.protection = protection;
+            bytes = write.argument();
+            label = client.isS3() ? write.tag() : null;
+            description = label;
+        }
+
+        void setBytes(String changed) {
+            description = changed.equals(bytes) ? description : null;
+            bytes = changed;
+        }
+    }
+
+    /** The files by each of their paths. Links share the object. */
+    private final Map<String, File> files = new TreeMap<>();
     private final List<String> directories = new ArrayList<>(List.of("d", "e"));
     private final Random random;
+    private final int fuseMode;
     private String freeDirectory = "f";
     private int writes;
 
-    NameModel(Random random) {
+    /** @param fuseMode the mode of a file that this process creates, which depends on its umask */
+    NameModel(Random random, int fuseMode) {
+        this.fuseMode = fuseMode;
         this.random = random;
     }
 
@@ -55,7 +79,7 @@ final class NameModel {
     }
 
     /** Returns unique bytes. Some exceed the limit of inline data, and a page. */
-    private String newBytes() {
+    String newBytes() {
         String word = ++writes + ";";
         return word.repeat(1 + random.nextInt(random.nextInt(4) == 0 ? 10_000 / word.length() : 3));
     }
@@ -65,12 +89,14 @@ final class NameModel {
         String parent = source.substring(0, source.indexOf('/'));
         String target = anyPath();
         return switch (action) {
-            case READ, UNLINK, HOLD -> new NameCall(action, source, "");
+            case READ, UNLINK, HOLD, STAT, HEAD -> new NameCall(action, source, "");
+            case PROTECT -> new NameCall(action, source, pick(List.of("600 0", "640 54321", "755 54322")));
             case LIST -> new NameCall(action, parent, "");
             case WRITE, CREATE -> new NameCall(action, directories.contains(parent) ? source : target, newBytes());
             case APPEND -> new NameCall(action, source, newBytes());
             case TRUNCATE -> new NameCall(action, source,
-                    Integer.toString(files.containsKey(source) ? random.nextInt(files.get(source).length() + 1) : 0));
+                    Integer.toString(
+                            files.containsKey(source) ? random.nextInt(files.get(source).bytes.length() + 1) : 0));
             case LINK -> new NameCall(action, source, target);
             case RENAME -> source.equals(target)
                     ? new NameCall(action, parent, freeDirectory)
@@ -82,22 +108,34 @@ final class NameModel {
     String apply(NameCall call, NameCall.Client client) {
         String name = call.name();
         String argument = call.argument();
-        StringBuilder file = files.get(name);
+        File file = files.get(name);
         if (file == null) {
-            return applyWithoutFile(call);
+            return applyWithoutFile(call, client);
         }
         switch (call.action()) {
             case READ, HOLD -> {
-                return file.toString();
+                return file.bytes;
             }
+            case STAT -> {
+                return file.protection;
+            }
+            case HEAD -> {
+                return file.label + " " + file.description + " " + file.description;
+            }
+            case PROTECT -> file.protection = argument;
             case LIST -> throw new IllegalArgumentException(name + " is not a directory");
             case CREATE -> {
                 return EXISTS;
             }
-            case WRITE -> files.put(name,
-                    client.replacesFiles() ? new StringBuilder(argument) : file.replace(0, file.length(), argument));
-            case APPEND -> file.append(argument);
-            case TRUNCATE -> file.setLength(Integer.parseInt(argument));
+            case WRITE -> {
+                if (client.replacesFiles()) {
+                    files.put(name, new File(file.protection, call, client));
+                } else {
+                    file.setBytes(argument);
+                }
+            }
+            case APPEND -> file.setBytes(file.bytes + argument);
+            case TRUNCATE -> file.setBytes(file.bytes.substring(0, Integer.parseInt(argument)));
             case LINK -> {
                 return files.putIfAbsent(argument, file) == null ? DONE : EXISTS;
             }
@@ -112,9 +150,10 @@ final class NameModel {
         return DONE;
     }
 
-    private String applyWithoutFile(NameCall call) {
+    private String applyWithoutFile(NameCall call, NameCall.Client client) {
         if (call.action() == Action.WRITE || call.action() == Action.CREATE) {
-            files.put(call.name(), new StringBuilder(call.argument()));
+            int mode = client.name().equals("fuse") ? fuseMode : 0644;
+            files.put(call.name(), new File(Integer.toOctalString(mode) + " 0", call, client));
             return DONE;
         }
         if (!directories.contains(call.name())) {

@@ -1,10 +1,14 @@
 package io.nokv.hadoop.shaded;
 
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.config.TlsSection;
+import io.nokv.server.tls.ClientTls;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
@@ -78,6 +82,11 @@ final class SecureCluster implements AutoCloseable {
     String adminUrl() {
         return "jdbc:nokv://" + addresses("jdbc") + "/default?user=admin&sslrootcert=" + file("ca.crt")
                 + "&passwordFile=" + file("password");
+    }
+
+    NamespaceClient connectAdmin() {
+        return NamespaceClient.connect(NamespaceClientOptions.of(addresses("grpc"), 1).withLogin("admin", PASSWORD)
+                .withCredentials(ClientTls.of(null, file("ca.crt"), new TlsSection(null, null, null, null)).grpc()));
     }
 
     /** Creates users with all privileges on the mount {@code default}. */

@@ -1,8 +1,15 @@
 package io.nokv.hadoop.shaded;
 
+import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.DEFAULT_PROTECTION;
+import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.DIRECTORY;
+import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.FILE;
+import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.QUOTA_BYTES;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.hadoop.NokvFileSystem;
 import io.nokv.hadoop.shaded.NameCall.Action;
 import io.nokv.hadoop.shaded.NameCall.Client;
@@ -17,6 +24,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,13 +33,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * FUSE, Python, S3 and Hadoop take turns on four names, without pauses. Each result must be that of a {@link NameModel}, so a call acts on what its name
- * means now, and reads what the previous writer has closed. {@code -Dnokv.seconds=N} continues for N seconds, on three nodes instead of one.
+ * means now, and reads what the previous writer has closed. The model also has owners, modes and S3 headers. In between, a file grows under
+ * {@link ConcurrentReaders}, and a directory with a quota is {@linkplain EmptiedDirectoryModel emptied}.
+ *
+ * <p>{@code -Dnokv.seconds=N} continues for N seconds, on three nodes instead of one.
  */
 @Tag(Tier.CLUSTER)
 class SharedNamesTest {
     private static final long SECONDS = Long.getLong("nokv.seconds", 0);
     private static final int MIN_ROUNDS = Tier.size(300, 2_000);
     private static final int ROUNDS_BETWEEN_FULL_READS = 20;
+    private static final int ROUNDS_BETWEEN_EMPTYING = 10;
+    private static final int APPENDS = 5;
     private static final int SHOWN_CALLS = 40;
     private static final String USER = "ada";
     private static final String GATEWAY_USER = "gateway";
@@ -38,6 +52,14 @@ class SharedNamesTest {
     @TempDir
     private Path directory;
     private final Deque<String> history = new ArrayDeque<>();
+    private final EmptiedDirectoryModel emptied = new EmptiedDirectoryModel();
+
+    private record Clients(Client python, Client s3, Client hadoop, Client fuse, Namespace admin) {
+        /** Returns the clients to pick from. FUSE has the most caches, so it gets two of five turns. */
+        List<Client> weighted() {
+            return List.of(python, s3, hadoop, fuse, fuse);
+        }
+    }
 
     @Test
     void everyCallActsOnWhatItsNameMeansNow() throws Exception {
@@ -51,15 +73,17 @@ class SharedNamesTest {
                     FuseClient fuse = new FuseClient(cluster, USER, Map.of());
                     GatewayClient s3 = new GatewayClient(cluster, GATEWAY_USER, USER, Map.of());
                     NokvFileSystem hadoop = connectHadoop(cluster);
+                    NamespaceClient admin = cluster.connectAdmin();
                     NameClients names = new NameClients()) {
                 ScriptedClient.connectFsspec(python, cluster, USER);
                 s3.connect();
                 fuse.awaitMount();
                 Client mounted = names.fuse(Files.createDirectory(cluster.file("mounted/shared")));
-                // FUSE has the most caches, so it gets two of five turns.
-                List<Client> clients = List.of(NameClients.python(python), NameClients.s3(s3.client()),
-                        NameClients.hadoop(hadoop), mounted, mounted);
-                TestSeed.check(SharedNamesTest.class, random -> run(new NameModel(random), clients));
+                int fuseMode = (int) Files.getAttribute(Files.createFile(cluster.file("mounted/new")), "unix:mode")
+                        & 0777;
+                Clients clients = new Clients(NameClients.python(python), NameClients.s3(s3.client()),
+                        NameClients.hadoop(hadoop), mounted, admin);
+                TestSeed.check(SharedNamesTest.class, random -> run(new NameModel(random, fuseMode), clients));
             }
             assertTrue(cluster.run("fsck").strip().endsWith("clean"));
         }
@@ -76,14 +100,24 @@ class SharedNamesTest {
         return files;
     }
 
-    private void run(NameModel model, List<Client> clients) {
+    private void run(NameModel model, Clients all) {
+        List<Client> clients = all.weighted();
         model.setUp().forEach(call -> check(model, clients.getFirst(), call));
         long endNanos = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         int rounds = 0;
         while (rounds < MIN_ROUNDS || System.nanoTime() - endNanos < 0) {
             Client client = model.pick(clients);
-            round(model, client, model.pick(clients));
+            String path = model.anyPath();
+            round(model, path, client, model.pick(clients));
+            if (model.pick(List.of(true, false))) {
+                check(model, all.fuse, model.next(Action.STAT, path));
+                check(model, all.s3, model.next(Action.HEAD, path));
+            }
+            if (rounds % ROUNDS_BETWEEN_EMPTYING == 0) {
+                fillAndEmpty(model, all);
+            }
             if (++rounds % ROUNDS_BETWEEN_FULL_READS == 0) {
+                grow(model, all);
                 model.readAll().forEach(call -> check(model, client, call));
             }
         }
@@ -92,8 +126,7 @@ class SharedNamesTest {
     }
 
     /** A cache can be outdated only for a moment, so a client uses a path just before and just after another client, which often renames it. */
-    private void round(NameModel model, Client client, Client other) {
-        String path = model.anyPath();
+    private void round(NameModel model, String path, Client client, Client other) {
         check(model, client, model.next(model.pick(List.of(Action.READ, Action.WRITE)), path));
         Action between = other.actions().contains(Action.RENAME)
                 ? model.pick(List.of(Action.RENAME, anyAction(model, other)))
@@ -102,14 +135,51 @@ class SharedNamesTest {
         check(model, client, model.next(anyAction(model, client), path));
     }
 
+    private void grow(NameModel model, Clients all) {
+        NameCall first = model.next(Action.WRITE, model.anyPath());
+        check(model, model.pick(all.weighted()), first);
+        List<String> pieces = Stream.generate(model::newBytes).limit(APPENDS).toList();
+        Client appender = model.pick(List.of(all.hadoop, all.hadoop, all.fuse));
+        try (ConcurrentReaders readers = new ConcurrentReaders(
+                List.of(all.fuse, all.fuse, all.fuse, model.pick(all.weighted())), first.name(),
+                first.argument().length(), first.argument() + String.join("", pieces))) {
+            for (String piece : pieces) {
+                check(model, appender, new NameCall(Action.APPEND, first.name(), piece));
+                readers.appended(piece.length());
+            }
+        }
+    }
+
+    private void fillAndEmpty(NameModel model, Clients all) {
+        BiConsumer<Client, NameCall> step = (client, call) -> check(emptied.apply(call, client), client, call);
+        step.accept(model.pick(List.of(all.s3, all.python)), new NameCall(Action.CREATE, FILE, model.newBytes()));
+        if (model.pick(List.of(true, false))) {
+            step.accept(model.pick(List.of(all.fuse, all.hadoop)), new NameCall(Action.PROTECT, DIRECTORY,
+                    model.pick(List.of("700 0", "755 54321", DEFAULT_PROTECTION, DEFAULT_PROTECTION))));
+        } else {
+            long inode = all.admin.stat("default", EntryPath.of("/shared/" + DIRECTORY), 0).entry().inode();
+            emptied.setQuota();
+            history.add("admin: set a quota on " + DIRECTORY);
+            all.admin.setQuota("default", inode, QUOTA_BYTES, 0);
+        }
+        step.accept(model.pick(List.of(all.s3, model.pick(all.weighted()))), new NameCall(Action.UNLINK, FILE, ""));
+        step.accept(all.fuse, new NameCall(Action.STAT, DIRECTORY, ""));
+        if (model.pick(List.of(true, false))) {
+            step.accept(model.pick(List.of(all.fuse, all.hadoop)), new NameCall(Action.UNLINK, DIRECTORY, ""));
+        }
+    }
+
     private static Action anyAction(NameModel model, Client client) {
         return model.pick(List.copyOf(client.actions()));
     }
 
     private void check(NameModel model, Client client, NameCall call) {
-        String expected = model.apply(call, client);
+        check(model.apply(call, client), client, call);
+    }
+
+    private void check(String expected, Client client, NameCall call) {
         history.add(client.name() + ": " + call + " -> " + NameModel.abbreviated(expected));
-        if (history.size() > SHOWN_CALLS) {
+        while (history.size() > SHOWN_CALLS) {
             history.remove();
         }
         try {
