@@ -15,101 +15,30 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SourceChange;
-import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.fsmeta.runtime.InstalledPostgres;
-import io.nokv.kv.postgres.PostgresAddress;
-import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.cluster.ClusterNode;
-import io.nokv.server.config.ClusterSection;
-import io.nokv.server.config.ConfigFile;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Each kind of store that release 0.4.0 wrote with {@link Format4Recipe} opens with the same rows and rights. The servers were killed. */
+/** Each kind of store that release 0.4.0 wrote with {@link Format4Recipe} opens with the same rows and rights. */
 @Tag(Tier.SYSTEM)
-class Format4Test {
+class Format4Test extends ReleasedStores {
     private static final List<String> CHANGES = List.of("CREATE /pub", "CREATE /hidden", "CREATE /hidden/draft",
             "CREATE /hidden/secret", "UPDATE /hidden/draft", "UPDATE /hidden/draft", "RENAME /pub/final");
 
-    @TempDir
-    private Path directory;
-
-    private Path unpack(String fixture) throws IOException {
-        Path target = Files.createDirectory(directory.resolve(fixture));
-        DataDirectoryRecipe.unpack(fixture, target);
-        return target;
+    Format4Test() {
+        super("features-4");
     }
 
-    @Test
-    void aDataDirectory() throws IOException {
-        checkServer(unpack("features-4"), NokvConfig.defaults());
-    }
-
-    @Test
-    void aBackup() throws IOException {
-        Path data = directory.resolve("data");
-        CapturedRun.of("restore", unpack("features-4-backup").toString(), "--data", data.toString()).expect(0);
-        checkServer(data, NokvConfig.defaults());
-    }
-
-    @Test
-    @Tag(Tier.CLUSTER)
-    void aNode() throws IOException {
-        try (HeldPorts ports = new HeldPorts(1);
-                ClusterNode node = ClusterNode.start(unpack("features-4-node"),
-                        NokvConfig.defaults().withPorts(null, 0, 0, 0)
-                                .withCluster(new ClusterSection(1, Map.of(1, "127.0.0.1:" + ports.get(0)))))) {
-            check(node.grpcAddress());
-        }
-    }
-
-    @Test
-    void aPostgresStore() throws Exception {
-        InstalledPostgres postgres = InstalledPostgres.shared();
-        PostgresAddress address = postgres.database();
-        try (ZipInputStream in = new ZipInputStream(
-                getClass().getResourceAsStream("/formats/features-4-postgres.zip"))) {
-            assertEquals("killed.sql", in.getNextEntry().getName());
-            postgres.execute(address.database(), new String(in.readAllBytes(), UTF_8));
-        }
-        // The lease of the killed server has expired, whatever the date is.
-        postgres.execute(address.database(), "UPDATE nokv.store SET until = now()");
-        Path config = Files.writeString(directory.resolve("nokv.json"), "{\"store\": {\"url\": \"" + address + "\"}}");
-        checkServer(directory.resolve("data"), ConfigFile.find(config, directory));
-    }
-
-    private static void checkServer(Path data, NokvConfig config) throws IOException {
-        try (StandaloneServer server = StandaloneServer.start(data, config.withPorts(null, 0, 0, 0))) {
-            check(server.grpcAddress());
-        }
-    }
-
-    private static NamespaceClient connect(String address, String user) {
-        return NamespaceClient.connect(NamespaceClientOptions.of(address, 1).withLogin(user, Format4Recipe.PASSWORD));
-    }
-
-    private static void check(String address) throws IOException {
-        try (NamespaceClient root = connect(address, "root"); NamespaceClient ada = connect(address, "ada")) {
-            assertSettings(root);
-            assertJournal(root, ada);
-            // The schedule adds snapshots, whose labels depend on the date.
-            assertEquals(StoredRights.recorded("features-4"), StoredRights.of(root, Map.of("ada", ada)).stream()
-                    .filter(line -> !line.contains("@auto-")).toList());
-            assertEquals(0, root.checkDatabase(_ -> {}, _ -> {}).findings());
-        }
+    @Override
+    void check(Namespace root, Namespace ada, String jdbcAddress) throws IOException {
+        assertSettings(root);
+        assertJournal(root, ada);
+        // The schedule adds snapshots, whose labels depend on the date.
+        assertEquals(StoredRights.recorded("features-4"), StoredRights.of(root, Map.of("ada", ada)).stream()
+                .filter(line -> !line.contains("@auto-")).toList());
     }
 
     private static long inode(Namespace namespace, String path) {

@@ -5,18 +5,23 @@ import static io.nokv.fsmeta.api.Namespace.ROOT_INODE;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.ChangeFailure;
 import io.nokv.fsmeta.api.ClaimedChanges;
+import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.FinishChanges;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
+import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -27,9 +32,12 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -73,16 +81,11 @@ final class ClientCalls {
         for (boolean pipelined : List.of(true, false)) {
             try (NamespaceClient client = NamespaceClient.connect(options.withPipelined(pipelined))) {
                 ClientCalls program = new ClientCalls(client, pipelined ? "pipelined" : "unary", new Transcript());
-                program.new Release1().run();
-                if (!version.equals("0.1.0")) {
-                    program.new Release2().run();
-                    if (!version.equals("0.2.0")) {
-                        program.new Release3().run();
-                        if (!version.equals("0.3.0")) {
-                            program.new Release4().run();
-                        }
-                    }
-                }
+                List<Runnable> releases = List.of(() -> program.new Release1().run(),
+                        () -> program.new Release2().run(),
+                        () -> program.new Release3().run(), () -> program.new Release4().run(),
+                        () -> program.new Release5().run());
+                releases.subList(0, Integer.parseInt(version.split("\\.", -1)[1])).forEach(Runnable::run);
                 program.calls.add("retireMount", () -> client.retireMount(program.mount));
                 transcripts.add(program.calls.lines());
             }
@@ -332,6 +335,63 @@ final class ClientCalls {
             calls.add("holds", contents::holds);
             contents.dropHold(mount);
             calls.add("noHolds", contents::holds);
+        }
+    }
+
+    private final class Release5 {
+        void run() {
+            apply("mkdirDataset", new Mutation.Create(mount, ROOT_INODE, name("ds"), NewInode.directory(0755)));
+            long ds = inode("/ds");
+            apply("createWithFacts",
+                    new Mutation.Create(mount, ds, name("a"),
+                            new NewInode(FileType.FILE, 0644, 1, 2, 3, 0, null, null, false,
+                                    new SourceFacts(4096, "ada", "staff", 77, 0))));
+            calls.add("createFixedSnapshot", () -> client.createFixedSnapshot(mount, ds, "v1", "first", "ada", false));
+            calls.add("reuseFixedLabel", () -> client.createFixedSnapshot(mount, ds, "v1", "", "", false));
+            calls.add("resolveVersion", () -> client.resolveVersion(mount, "v1", EntryPath.of("/ds/a")));
+            long version = client.resolveVersion(mount, "v1", null).version();
+            drafts(ds);
+            try (Rows<?> differences = client.diffTrees(new TreeRef(mount, ds, version), new TreeRef(mount, ds, 0),
+                    _ -> {})) {
+                calls.add("diffTrees", differences::next);
+            }
+            calls.add("rollback", () -> client.rollback(mount, bytes("/ds"), version, _ -> {}));
+            calls.add("measureBlobs", () -> client.retention().measureBlobs(mount).stream()
+                    .filter(space -> space.readVersion() == version).toList());
+            calls.add("retireFixedSnapshot", () -> client.retireSnapshot(mount, ds, version));
+            calls.add("forceRetirement", () -> client.retireSnapshot(mount, ds, version, true));
+            failures(ds);
+            calls.add("beginTableRestore", () -> client.restoreTables(mount, new TableRestore.Begin(10)));
+            calls.add("finishTableRestore",
+                    () -> client.restoreTables(mount, new TableRestore.Finish(0, List.of("absent"))));
+        }
+
+        private void drafts(long ds) {
+            Drafts drafts = client.drafts();
+            long draft = drafts.create(mount, ds, 0, ROOT_INODE, name("draft"), _ -> {}).inode();
+            calls.add("drafts", () -> drafts.list(mount));
+            apply("createInDraft", new Mutation.Create(mount, draft, name("b"), NewInode.file(0600)));
+            apply("createInOrigin", new Mutation.Create(mount, ds, name("b"), NewInode.file(0644)));
+            calls.add("conflictingMerge", () -> drafts.merge(mount, draft, MergeOptions.DEFAULT, _ -> {}));
+            calls.add("mergeDraft",
+                    () -> drafts.merge(mount, draft, new MergeOptions(0, MergeOptions.Winner.DRAFT, false), _ -> {}));
+            calls.add("dropDraft", () -> drafts.drop(mount, draft, true));
+            calls.add("getDroppedDraft", () -> drafts.get(mount, draft));
+        }
+
+        private void failures(long ds) {
+            Journals journals = client.journals();
+            journals.set(mount, WAIT_MILLIS * 10, 1 << 20);
+            calls.add("followPath",
+                    () -> journals
+                            .createConsumer(mount, "paths", ROOT_INODE, 0, false, "/ds", new ConsumerOptions(2, 0, 0))
+                            .followPath());
+            apply("followedCreate", new Mutation.Create(mount, ds, name("c"), NewInode.file(0644)));
+            List<Long> ids = Await.value("a change to claim",
+                    () -> journals.claim(mount, "paths", ChangeClaim.of(1)).ids(), claimed -> !claimed.isEmpty());
+            journals.fail(mount, "paths", new ChangeFailure(ids, "", "unreadable", ChangeFailure.Effect.SET_ASIDE));
+            calls.add("claimAfterSetAside",
+                    () -> List.of(ids.size(), journals.claim(mount, "paths", ChangeClaim.of(1)).ids().size()));
         }
     }
 }
