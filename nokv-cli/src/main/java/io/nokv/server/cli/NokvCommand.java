@@ -33,6 +33,8 @@ import io.nokv.server.cli.transfer.HoldCommand;
 import io.nokv.server.cli.transfer.ImportCommand;
 import io.nokv.server.cli.transfer.LoadCommand;
 import io.nokv.server.cli.transfer.MarkRestoredCommand;
+import io.nokv.server.cli.transfer.PullCommand;
+import io.nokv.server.cli.transfer.PushCommand;
 import io.nokv.server.cli.transfer.RestoreCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -52,6 +54,7 @@ final class NokvCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(QuickstartCommand.class, SqlCommand.class,
             ServerCommand.class, ClusterCommand.class, MigrateCommand.class, ImportCommand.class, MountCommand.class,
             BlobsCommand.class, QuotaCommand.class, UserCommand.class, SnapshotCommand.class, DraftCommand.class,
+            PushCommand.class, PullCommand.class,
             RemoveCommand.class,
             AttributeCommands.Chown.class, AttributeCommands.Chmod.class, AuthorityCommand.class, TrashCommand.class,
             BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class,

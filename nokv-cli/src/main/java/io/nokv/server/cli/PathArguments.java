@@ -14,7 +14,7 @@ final class PathArguments {
     private static final Set<String> LABELS = Set.of("FILE", "DIR", "DIR|FILE", "SRC");
     /** The commands whose positional arguments can be {@code s3://} addresses. */
     private static final Set<String> S3_READERS = Set.of("nokv import", "nokv load", "nokv export", "nokv backup",
-            "nokv restore");
+            "nokv restore", "nokv push");
 
     private PathArguments() {}
 

@@ -38,7 +38,7 @@ class PathArgumentsTest {
             "FIELD=COLUMN", "FORMAT", "FROM", "HOST:PORT", "HOW", "ID", "MODE", "MOUNT", "MOUNT[:/PATH]", "N", "NAME",
             "NAMES", "OPERATOR", "ORDER", "OWNER", "P", "PATH", "PREFIX", "READ_VERSION", "REGION", "ROLE",
             "ROOT_INODE", "SIZE", "ORIGIN", "TO_PATH", "SNAPSHOT", "BUCKET=PATH@SNAPSHOT", "SQL",
-            "CONSUMER", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION", "ZONE");
+            "CONSUMER", "LABEL", "PATH[@VERSION]", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION", "ZONE");
     private static final Set<String> OTHER_FIELDS = Set.of("avatica.authentication", "mount",
             "listen", "store.url", "store.peerAddress",
             "jdbc.dialect", "http.dataPages", "log.level", "log.format", "cluster.role", "backup.destination",
@@ -56,7 +56,9 @@ class PathArgumentsTest {
         List<String> rejecting = new ArrayList<>();
         List<String> accepting = new ArrayList<>();
         tryArguments(root, root.getCommandSpec(), rejecting, accepting);
-        assertEquals(List.of("import " + URL, "backup " + URL, "restore " + URL, "export " + URL, "load " + URL),
+        assertEquals(
+                List.of("import " + URL, "push " + URL, "backup " + URL, "restore " + URL, "export " + URL,
+                        "load " + URL),
                 accepting);
         assertTrue(rejecting.containsAll(List.of("sql --output " + URL,
                 "cluster up --dir " + URL)), rejecting.toString());

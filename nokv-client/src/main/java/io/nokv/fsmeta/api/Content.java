@@ -22,6 +22,8 @@ public record Content(Kind kind, long size, List<Extent> extents, String locatio
     public static final int MAX_INLINE_BYTES = 4_096;
     public static final int MAX_LOCATION_BYTES = 4_096;
     public static final int MAX_CHECKSUM_BYTES = 256;
+    /** The prefix of a checksum that is the SHA-256 of the file's bytes, in lowercase hexadecimal. */
+    public static final String SHA256_PREFIX = "sha256:";
     public static final int MAX_VERSION_ID_BYTES = 1_024;
     /** The limit on the extents of one change or one page. A file can have any number. */
     public static final int MAX_EXTENTS = 10_000;

@@ -81,7 +81,12 @@ final class DatasetGuideTest {
     void aDatasetIsFrozenTrainedOnMergedAndRolledBack() throws Exception {
         String python = Programs.python("grpc, google.protobuf, fsspec");
         String output = "";
-        for (Page.Block block : Page.of("docs/guides/datasets.md").blocks()) {
+        List<Page.Block> blocks = Page.of("docs/guides/datasets.md").blocks();
+        Files.writeString(Files.createDirectory(directory.resolve("images")).resolve("photo"), "pixels");
+        blocks.getFirst().text().lines().forEach(
+                line -> command(line.replace(" ./", " " + directory + "/") + " --data " + directory.resolve("laptop")));
+        assertEquals("pixels", Files.readString(directory.resolve("copy/photo")));
+        for (Page.Block block : blocks.subList(1, blocks.size())) {
             String code = local(block.text());
             switch (block.info()) {
                 case "sql" -> output = jdbc(code);

@@ -1,0 +1,194 @@
+package io.nokv.server.folders;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.content.MountContents;
+import io.nokv.content.StagedContent;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.Xattr;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+
+/** The writer of a {@link PushPlan} into a new draft. It commits in small batches, so that an interruption loses few uploads. */
+final class DraftWriter implements AutoCloseable {
+    /** Files up to this size are stored with their metadata. Every later draft copies them, so it is below the database's limit. */
+    private static final int MAX_INLINE_BYTES = 1_024;
+    private static final int MAX_BATCH_STEPS = 500;
+    private static final long MAX_BATCH_BYTES = 1 << 20;
+    private static final long MAX_UNCOMMITTED_UPLOAD_BYTES = 16 << 20;
+    private static final int EXTENT_BYTES = 64;
+
+    private final Dataset dataset;
+    private final String mount;
+    private final PushPlan plan;
+    private final Attributes top;
+    private final List<Change> steps = new ArrayList<>();
+    private final List<StagedContent> staged = new ArrayList<>();
+    private long batchBytes;
+    private long uploadBytes;
+
+    DraftWriter(Dataset dataset, long draft, PushPlan plan) {
+        this.dataset = dataset;
+        this.mount = dataset.mount();
+        this.plan = plan;
+        this.top = dataset.namespace().getAttr(mount, draft, 0);
+    }
+
+    /** Makes all changes that need no upload. */
+    void rearrange() {
+        // A moved file waits under a temporary name, because its old and its new directory may replace each other.
+        Set<String> moved = new TreeSet<>(plan.moves.values());
+        moved.forEach(old -> add(Change.rename(mount, at(old), aside(old), Mutation.RenameMode.NO_REPLACE), 0));
+        for (String path : plan.removals.descendingSet()) {
+            if (!moved.contains(path)) {
+                add(Item.isDirectory(plan.stored.item(path))
+                        ? Change.removeDir(mount, at(path))
+                        : Change.unlink(mount, at(path)), 0);
+            }
+        }
+        plan.creations.forEach(path -> create(path, plan.folder.details(path).mode(), top));
+        plan.moves
+                .forEach((path, old) -> add(Change.rename(mount, aside(old), at(path), Mutation.RenameMode.NO_REPLACE),
+                        NamespaceLimits.MAX_PATH_BYTES));
+        plan.reused.forEach(this::write);
+        flush();
+    }
+
+    void upload(Transfers transfers) throws IOException {
+        try {
+            transfers.forEach("uploading", plan.folder, plan.uploads,
+                    path -> upload(path, transfers.listener::advance));
+        } catch (IOException e) {
+            // The next push reuses the files that are complete.
+            flush();
+            throw e;
+        }
+        flush();
+    }
+
+    private void upload(String path, LongConsumer progress) throws IOException {
+        if (plan.folder.item(path).size() <= MAX_INLINE_BYTES) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            plan.folder.copy(path, bytes, progress);
+            write(path, bytes.size() == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray()));
+            return;
+        }
+        StagedContent blobs = dataset.contents().stage(top.inode());
+        try {
+            plan.folder.copy(path, blobs, progress);
+            uploaded(path, blobs.finish(), blobs);
+        } catch (IOException | RuntimeException e) {
+            blobs.close();
+            throw e;
+        }
+    }
+
+    private synchronized void uploaded(String path, Content content, StagedContent blobs) {
+        write(path, content);
+        staged.add(blobs);
+        uploadBytes += content.size();
+        if (uploadBytes >= MAX_UNCOMMITTED_UPLOAD_BYTES) {
+            flush();
+        }
+    }
+
+    private synchronized void write(String path, Content content) {
+        Item item = plan.folder.item(path);
+        String old = plan.predecessor(path);
+        String checksum = Content.SHA256_PREFIX + item.digest();
+        long mtimeNs = plan.folder.details(path).mtimeNs();
+        if (old == null) {
+            create(path, plan.folder.details(path).mode(), top);
+        } else {
+            Attributes was = plan.stored.attributes(old);
+            if (was.linkCount() > 1) {
+                separate(path, was);
+            }
+            if (item.applyTo(was.mode()) != was.mode()) {
+                add(Change.of(
+                        new Mutation.SetAttr(mount, 0, item.applyTo(was.mode()), null, null, null, null, null, null))
+                        .at(at(path)), 0);
+            }
+            if (plan.keepsBytes(path, old)) {
+                mtimeNs = was.mtimeNs();
+                checksum = plan.stored.content(old).checksum().isEmpty()
+                        ? checksum
+                        : plan.stored.content(old).checksum();
+            }
+        }
+        for (ContentChange change : ContentChange.replacing(content.withChecksum(checksum))) {
+            add(Change.of(new Mutation.WriteContent(mount, 0, change, mtimeNs)).at(at(path)),
+                    content.data().length + (long) EXTENT_BYTES * change.added().size());
+        }
+    }
+
+    /** Replaces a hard link by a file with the same attributes, so that a write does not change the other names. */
+    private void separate(String path, Attributes was) {
+        flush();
+        List<Xattr> xattrs = dataset.namespace().stat(mount, at(path), Set.of(Stat.Part.XATTRS), 0).xattrs();
+        add(Change.unlink(mount, at(path)), 0);
+        create(path, was.mode(), was);
+        xattrs.forEach(xattr -> add(Change
+                .of(new Mutation.SetXattr(mount, 0, xattr.name(), xattr.value(), Mutation.XattrMode.ANY)).at(at(path)),
+                xattr.value().length));
+        // A write removes an outdated ETag only if an earlier transaction has set it.
+        flush();
+    }
+
+    private void create(String path, int mode, Attributes owner) {
+        Item item = plan.folder.item(path);
+        byte[] target = item.type() == FileType.SYMLINK ? item.digest().getBytes(UTF_8) : null;
+        add(Change.create(mount, at(path),
+                new NewInode(item.type(), mode, owner.uid(), owner.gid(), 0, 0, null, target)),
+                target == null ? 0 : target.length);
+    }
+
+    private EntryPath at(String path) {
+        return EntryPath.below(top.inode(), path).with(EntryPath.Symlinks.NONE);
+    }
+
+    private EntryPath aside(String path) {
+        return at(Staging.PREFIX + FileTree.fingerprint(path));
+    }
+
+    private synchronized void add(Change step, long payloadBytes) {
+        steps.add(step);
+        batchBytes += payloadBytes + Objects.requireNonNull(step.path()).bytes().length;
+        if (steps.size() >= MAX_BATCH_STEPS || batchBytes >= MAX_BATCH_BYTES) {
+            flush();
+        }
+    }
+
+    private synchronized void flush() {
+        if (!steps.isEmpty()) {
+            dataset.namespace().transact(List.copyOf(steps), null);
+        }
+        steps.clear();
+        batchBytes = 0;
+        uploadBytes = 0;
+        staged.forEach(StagedContent::committed);
+        close();
+    }
+
+    /** Aborts the uploads that no file refers to. */
+    @Override
+    public synchronized void close() {
+        staged.forEach(StagedContent::close);
+        staged.clear();
+    }
+}

@@ -1,0 +1,154 @@
+package io.nokv.server.folders;
+
+import io.nokv.content.MissingBytesException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The writes of a pull. Files are downloaded into the folder's own directory, and renamed into place after all of them have been verified. */
+final class FolderWriter {
+    private final LocalTree folder;
+    private final StoredTree stored;
+    private final Transfers transfers;
+    final Path downloads;
+
+    FolderWriter(LocalTree folder, StoredTree stored, Transfers transfers) throws IOException {
+        this.folder = folder;
+        this.stored = stored;
+        this.transfers = transfers;
+        this.downloads = folder.top.resolve(FolderState.DIRECTORY).resolve("downloads");
+        FolderState.createPrivate(folder.top.resolve(FolderState.DIRECTORY));
+        FolderState.createPrivate(downloads);
+    }
+
+    /** Returns the mode of a new entry before the umask. A file keeps the permissions of the one that it replaces. */
+    private int mode(String path) {
+        Item old = folder.items.get(path);
+        Item item = stored.item(path);
+        if (old != null && old.isFile() && item.isFile()) {
+            return item.applyTo(folder.details(path).mode()) | 0400;
+        }
+        return stored.details(path).mode() | (item.isFile() ? 0400 : 0700);
+    }
+
+    private FileAttribute<Set<PosixFilePermission>> permissions(String path) {
+        int mode = mode(path);
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(IntStream.range(0, 9)
+                .mapToObj(bit -> (mode & (0400 >> bit)) == 0 ? "-" : "rwx".substring(bit % 3, bit % 3 + 1))
+                .collect(Collectors.joining())));
+    }
+
+    private Path download(String path) {
+        return downloads.resolve(FileTree.fingerprint(path + " " + mode(path)));
+    }
+
+    /**
+     * Prepares a file, and returns whether it had to be downloaded.
+     *
+     * @param equal a file of the folder with the same bytes, or null
+     */
+    boolean fetch(String path, @Nullable String equal) throws IOException {
+        Path file = download(path);
+        boolean isLeftOver = LocalTree.hasBytesOf(file, stored.item(path));
+        if (isLeftOver) {
+            transfers.listener.advance(stored.item(path).size());
+        } else {
+            Files.deleteIfExists(file);
+            try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(file,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions(path)))) {
+                if (equal == null) {
+                    stored.copy(path, out, transfers.listener::advance);
+                } else {
+                    folder.copy(equal, out, transfers.listener::advance);
+                }
+            } catch (MissingBytesException e) {
+                throw new IOException(path + ": " + e.getMessage(), e);
+            }
+        }
+        Files.setLastModifiedTime(file, FileTime.from(stored.details(path).mtimeNs(), TimeUnit.NANOSECONDS));
+        // After a power cut, a file that lost its bytes would count as a local change, and be pushed.
+        FolderState.sync(file);
+        return !isLeftOver && equal == null;
+    }
+
+    /** Gives these paths their stored state, durably. */
+    void apply(NavigableSet<String> paths) throws IOException {
+        transfers.listener.phase("updating " + folder.top, 0);
+        for (String path : paths.descendingSet()) {
+            Item old = folder.items.get(path);
+            Item item = stored.items.get(path);
+            if (old != null && (item == null || Item.isDirectory(old) || Item.isDirectory(item))) {
+                Files.delete(checked(path));
+                folder.items.remove(path);
+            }
+        }
+        for (String path : paths) {
+            if (stored.items.containsKey(path)) {
+                place(path);
+            }
+        }
+        for (String directory : paths.stream().map(RelativePaths::parent).collect(Collectors.toSet())) {
+            if (directory.isEmpty() || Item.isDirectory(folder.items.get(directory))) {
+                FolderState.sync(folder.top.resolve(directory));
+            }
+        }
+        try (DirectoryStream<Path> unused = Files.newDirectoryStream(downloads)) {
+            for (Path file : unused) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private void place(String path) throws IOException {
+        Item item = stored.item(path);
+        Path target = checked(path);
+        if (Item.isDirectory(item)) {
+            Files.createDirectory(target, permissions(path));
+        } else {
+            Path file = download(path);
+            if (!item.isFile()) {
+                Files.deleteIfExists(file);
+                Files.createSymbolicLink(file, Path.of(item.digest()));
+            }
+            Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+        }
+        LocalTree.Status status = LocalTree.Status.of(target);
+        // A write after the rename would have replaced the old mtime.
+        folder.add(path, item, status.details(path,
+                status.mtimeNs() == stored.details(path).mtimeNs() && LocalTree.isSettled(status.mtimeNs())));
+    }
+
+    /** Returns the local path of an entry, after checking that it leads through no symlink, and that the entry is still as it was listed. */
+    private Path checked(String path) throws IOException {
+        transfers.listener.advance(0);
+        for (String directory : RelativePaths.ancestors(path)) {
+            if (!Files.isDirectory(folder.top.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
+                throw folder.mismatch(directory);
+            }
+        }
+        Path target = folder.top.resolve(path);
+        if (folder.items.containsKey(path)) {
+            folder.requireAsListed(path);
+        } else if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(target
+                    + " was created during the pull, or the file system takes another name for it; move it away");
+        }
+        return target;
+    }
+}

@@ -1,0 +1,93 @@
+package io.nokv.server.folders;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.Reason;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The checks of a push against the limits on paths and the quotas, before it uploads. The server enforces both again. */
+final class PushLimits {
+    private record Amount(long bytes, long inodes) {
+        static final Amount NONE = new Amount(0, 0);
+
+        static Amount of(Stream<Item> items) {
+            LongSummaryStatistics sizes = items.mapToLong(Item::size).summaryStatistics();
+            return new Amount(sizes.getSum(), sizes.getCount());
+        }
+
+        Amount plus(Amount other) {
+            return new Amount(bytes + other.bytes, inodes + other.inodes);
+        }
+
+        Amount minus(Amount other) {
+            return new Amount(bytes - other.bytes, inodes - other.inodes);
+        }
+    }
+
+    private PushLimits() {}
+
+    /** @throws NamespaceException PATH_TOO_LONG, NAME_TOO_LONG or QUOTA_EXCEEDED */
+    static void check(Staging staging, PushPlan plan, List<StoredTree> leftovers) {
+        Dataset dataset = staging.dataset();
+        plan.folder.items.keySet()
+                .forEach(path -> EntryPath.of(Bytes.concat(dataset.path().bytes(), ("/" + path).getBytes(UTF_8))));
+        List<Quota> quotas = dataset.namespace().quotas(dataset.mount());
+        Amount tree = Amount.of(plan.folder.items.values().stream());
+        Amount draft = tree.minus(Amount.of(leftovers.stream().flatMap(old -> old.items.values().stream())));
+        Amount net = tree.minus(Amount.of(plan.stored.items.values().stream()));
+        Map<Long, Amount> growth = new HashMap<>();
+        directoriesOn(dataset, dataset.path()).forEach(scope -> growth.put(scope, net));
+        directoriesOn(dataset, staging.directory()).forEach(scope -> growth.merge(scope, draft, Amount::plus));
+        // Replaced files move to the trash, where they still count for the mount and for their owners.
+        Amount written = Amount.of(plan.uploads.stream().map(plan.folder::item));
+        growth.put(Namespace.ROOT_INODE, draft.plus(written));
+        long top = dataset.find(0);
+        Attributes owner = top == 0 ? null : dataset.namespace().getAttr(dataset.mount(), top, 0);
+        Amount created = Amount
+                .of(plan.uploads.stream().filter(path -> plan.predecessor(path) == null).map(plan.folder::item));
+        growth.put(QuotaScope.ofUser(owner == null ? 0 : owner.uid()), created.plus(created));
+        growth.put(QuotaScope.ofGroup(owner == null ? 0 : owner.gid()), created.plus(created));
+        Set<Long> scopes = quotas.stream().map(Quota::scope).collect(Collectors.toSet());
+        for (String path : plan.stored.items.keySet()) {
+            long inode = plan.stored.attributes(path).inode();
+            if (scopes.contains(inode)) {
+                growth.put(inode, below(plan.folder, path).minus(below(plan.stored, path)));
+            }
+        }
+        for (Quota quota : quotas) {
+            Amount more = growth.getOrDefault(quota.scope(), Amount.NONE);
+            require(quota, "bytes", more.bytes, quota.usedBytes(), quota.limitBytes());
+            require(quota, "inodes", more.inodes, quota.usedInodes(), quota.limitInodes());
+        }
+    }
+
+    private static Amount below(FileTree tree, String directory) {
+        return Amount.of(RelativePaths.below(tree.items, directory).values().stream());
+    }
+
+    private static List<Long> directoriesOn(Dataset dataset, EntryPath path) {
+        return Stream.iterate(path, at -> at.name() != null, EntryPath::parent).map(at -> dataset.find(at, 0)).toList();
+    }
+
+    private static void require(Quota quota, String unit, long more, long used, long limit) {
+        if (limit != 0 && more > 0 && more > limit - used) {
+            throw new NamespaceException(Reason.QUOTA_EXCEEDED,
+                    "the push needs " + more + " more " + unit + ", but the quota " + QuotaScope.describe(quota.scope())
+                            + " has " + Math.max(0, limit - used) + " of " + limit
+                            + " left; raise it with nokv quota set");
+        }
+    }
+}

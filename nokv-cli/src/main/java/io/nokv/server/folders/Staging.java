@@ -1,0 +1,73 @@
+package io.nokv.server.folders;
+
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import java.util.List;
+import java.util.UUID;
+
+/** The drafts of one folder's pushes. Each attempt has its own, and reuses the contents of those that interruptions have left. */
+record Staging(Dataset dataset, EntryPath directory, String folderId) {
+    static final String PREFIX = ".nokv-push-";
+
+    /** Returns the inodes of the folder's drafts. */
+    List<Long> list() {
+        return drafts(dataset, folderId).stream().map(DraftInfo::inode).toList();
+    }
+
+    static List<DraftInfo> drafts(Dataset dataset, String folderId) {
+        return dataset.namespace().drafts().list(dataset.mount()).stream()
+                .filter(draft -> isOwn(dataset, folderId, draft.inode())).toList();
+    }
+
+    private static boolean isOwn(Dataset dataset, String folderId, long draft) {
+        try {
+            FileName name = dataset.namespace().lookupInode(dataset.mount(), draft, 0).name();
+            return name != null && name.escaped().startsWith(PREFIX + folderId);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    long create(long origin, long version) {
+        Namespace namespace = dataset.namespace();
+        try {
+            return namespace.drafts()
+                    .create(dataset.mount(), origin, version,
+                            namespace.lookupPath(dataset.mount(), directory.bytes(), true, 0).inode(),
+                            FileName.of(PREFIX + folderId + "-" + UUID.randomUUID()), _ -> {})
+                    .inode();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            throw new NamespaceException(e.reason(), "cannot prepare the push in " + directory + ": " + e.getMessage()
+                    + "; name a directory that you may write with --staging");
+        }
+    }
+
+    /** Drops a draft. If the user may, it also deletes the draft from the trash, where it would count towards quotas. */
+    void drop(long draft) {
+        Namespace namespace = dataset.namespace();
+        String mount = dataset.mount();
+        try {
+            namespace.drafts().drop(mount, draft, false);
+            Entry holder = namespace.lookupInode(mount, namespace.lookupInode(mount, draft, 0).parent(), 0);
+            if (holder.parent() == Namespace.TRASH_INODE) {
+                namespace.apply(new Mutation.RemoveSubtree(mount, holder.parent(), holder.name()), null);
+            }
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.nokv.server.folders;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** The parallel execution of the phases of a push or pull, and their progress. Thread-safe. */
+public final class Transfers {
+    /** The receiver of progress. Several threads call it. An exception from it ends the command. */
+    public interface Listener {
+        /** Starts a phase that reads so many bytes, or 0 if it reads none. */
+        void phase(String name, long bytes);
+
+        void advance(long bytes);
+
+        void notice(String message);
+    }
+
+    /** The work on one path. */
+    interface Task {
+        void run(String path) throws IOException;
+    }
+
+    final Listener listener;
+    private final int threads;
+
+    public Transfers(int threads, Listener listener) {
+        this.threads = threads;
+        this.listener = listener;
+    }
+
+    /** Runs a task for files of a tree. After a failure it starts no further task, and waits for the running ones. */
+    void forEach(String phase, FileTree tree, Collection<String> paths, Task task) throws IOException {
+        listener.phase(phase, paths.stream().mapToLong(path -> tree.item(path).size()).sum());
+        Queue<String> waiting = new ConcurrentLinkedQueue<>(paths);
+        List<Future<?>> workers = new ArrayList<>();
+        try (ExecutorService pool = Executors
+                .newThreadPerTaskExecutor(Thread.ofPlatform().name("nokv-folder-", 0).factory())) {
+            for (int i = 0; i < Math.min(threads, paths.size()); i++) {
+                workers.add(pool.submit(() -> {
+                    try {
+                        for (String path = waiting.poll(); path != null; path = waiting.poll()) {
+                            task.run(path);
+                        }
+                        return true;
+                    } finally {
+                        waiting.clear();
+                    }
+                }));
+            }
+        }
+        for (Future<?> worker : workers) {
+            if (worker.state() == Future.State.FAILED) {
+                switch (worker.exceptionNow()) {
+                    case IOException e -> throw e;
+                    case RuntimeException e -> throw e;
+                    case Error e -> throw e;
+                    case Throwable e -> throw new IllegalStateException(e);
+                }
+            }
+        }
+    }
+}

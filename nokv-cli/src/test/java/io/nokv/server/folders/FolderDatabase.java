@@ -1,0 +1,155 @@
+package io.nokv.server.folders;
+
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.kv.KvOptions;
+import io.nokv.lsm.EngineOptions;
+import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A database without a retention window or a trash period, whose pushes and pulls a test can interrupt at every call and every file. */
+final class FolderDatabase implements AutoCloseable, Transfers.Listener {
+    static final String MOUNT = "default";
+    static final EntryPath PATH = EntryPath.of("/sets/ds");
+
+    /** The end of a process. The commands clean nothing up after it. */
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** An action before and after each call to the database, and at each report of progress. */
+    interface Step {
+        void run(String phase) throws IOException;
+    }
+
+    private interface Body {
+        Report run(LocalTree folder, Dataset dataset, FolderState state, Transfers transfers) throws IOException;
+    }
+
+    final Namespace namespace;
+    final MountContents contents;
+    final Path blobs;
+    Step step = _ -> {};
+    private final Database database;
+    private String phase = "";
+
+    FolderDatabase(Path directory) throws IOException {
+        database = Database.open(directory.resolve("data"),
+                new DatabaseOptions(EngineOptions.defaults(), KvOptions.defaults().withRetentionMillis(0), 0, MOUNT));
+        namespace = database.namespace();
+        blobs = directory.resolve("blobs");
+        namespace.contents().setStorage(MOUNT, MountStorage.NONE.withBlobStore(blobs.toString()));
+        contents = MountContents.open(namespace, MOUNT, ContentOptions.DEFAULT);
+        contents.claimStore(false);
+    }
+
+    Report push(Path folder, String label) throws IOException {
+        return push(folder, label, false);
+    }
+
+    Report push(Path folder, String label, boolean force) throws IOException {
+        return run(folder, (tree, dataset, state, transfers) -> new Push(tree, dataset, state,
+                new Push.Options(new CommitLabel(label, "", ""), PATH.parent(), force, false), transfers).run());
+    }
+
+    Report pull(Path folder, String label, Pull.Policy policy) throws IOException {
+        long version = label == null ? namespace.readVersion() : namespace.resolveVersion(MOUNT, label, PATH).version();
+        return run(folder, (tree, dataset, state, transfers) -> new Pull(tree, dataset, state, policy, transfers)
+                .run(dataset.find(version), version, false));
+    }
+
+    private Report run(Path folder, Body body) throws IOException {
+        phase = "";
+        try (MountContents own = MountContents.open(stepping(Namespace.class, namespace), MOUNT,
+                ContentOptions.DEFAULT)) {
+            Dataset dataset = new Dataset(own, PATH);
+            try (FolderState state = FolderState.open(folder.resolve(FolderState.DIRECTORY), dataset, false, this)) {
+                return body.run(LocalTree.list(folder, List.of(blobs), this), dataset, state, new Transfers(1, this));
+            }
+        } finally {
+            step = _ -> {};
+        }
+    }
+
+    private <T> T stepping(Class<T> type, T real) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
+            try {
+                advance(0);
+                Object result = method.invoke(real, arguments);
+                advance(0);
+                return result instanceof Drafts drafts
+                        ? stepping(Drafts.class, drafts)
+                        : result instanceof Contents calls ? stepping(Contents.class, calls) : result;
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }));
+    }
+
+    /** Kills the next command after so many steps, counted from the start of a phase. */
+    void killIn(String first, int steps) {
+        AtomicInteger taken = new AtomicInteger();
+        step = now -> {
+            if ((taken.get() > 0 || now.startsWith(first)) && taken.incrementAndGet() > steps) {
+                throw new Killed();
+            }
+        };
+    }
+
+    /** Runs an action when the next command starts a phase. */
+    void onceIn(String wanted, Step action) {
+        step = now -> {
+            if (now.startsWith(wanted)) {
+                step = _ -> {};
+                action.run(now);
+            }
+        };
+    }
+
+    int collect() throws IOException {
+        database.collectBlobs();
+        return contents.collect();
+    }
+
+    List<String> labels() {
+        return namespace.snapshots(MOUNT).stream().map(SnapshotInfo::label).toList();
+    }
+
+    @Override
+    public void phase(String name, long bytes) {
+        phase = name;
+        advance(0);
+    }
+
+    @Override
+    public void advance(long bytes) {
+        try {
+            step.run(phase);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void notice(String message) {}
+
+    @Override
+    public void close() {
+        contents.close();
+        database.close();
+    }
+}

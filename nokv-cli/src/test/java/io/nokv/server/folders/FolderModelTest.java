@@ -1,0 +1,262 @@
+package io.nokv.server.folders;
+
+import static io.nokv.server.folders.FolderDatabase.MOUNT;
+import static io.nokv.server.folders.Folders.large;
+import static io.nokv.server.folders.Folders.read;
+import static io.nokv.server.folders.Folders.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.server.folders.FolderDatabase.Killed;
+import io.nokv.server.folders.Pull.Policy;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Edits two folders at random, and pushes and pulls them under kills and blob collection. Each label must always give the files that were pushed, and no
+ * command may lose an edit. {@code -Dnokv.seconds=N} continues with further seeds.
+ */
+@Tag(Tier.INTEGRATION)
+class FolderModelTest {
+    @Test
+    void labelsKeepTheirBytesAndNoEditIsLost(@TempDir Path directory) throws IOException {
+        long first = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", new Random().nextLong()));
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", 0));
+        Map<String, Integer> counts = new TreeMap<>();
+        for (long seed = first; seed - first < Tier.size(1, 10) || System.nanoTime() < end; seed++) {
+            Path top = Files.createDirectory(directory.resolve("run"));
+            try (FolderDatabase database = new FolderDatabase(top)) {
+                new Model(database, top, new SplittableRandom(seed), counts).run();
+            } catch (IOException | RuntimeException | AssertionError e) {
+                throw new AssertionError("replay: ./nokv test FolderModelTest --seed " + seed + ": " + e, e);
+            }
+            Folders.delete(top);
+        }
+        System.out.println(counts);
+    }
+
+    private static final class Folder {
+        final Path path;
+        Map<String, String> base = Map.of();
+        /** The paths with edits that are not published. */
+        Set<String> edited = new TreeSet<>();
+        /** The edited paths that an interrupted pull may have found equal, and so may count as pulled. */
+        final Set<String> matched = new TreeSet<>();
+        boolean isHalfPulled;
+
+        Folder(Path path) throws IOException {
+            this.path = Files.createDirectory(path);
+        }
+    }
+
+    private static final class Model {
+        private final FolderDatabase database;
+        private final Path top;
+        private final SplittableRandom random;
+        private final Map<String, Integer> counts;
+        private final SequencedMap<String, Map<String, String>> labels = new LinkedHashMap<>();
+        private int serial;
+
+        Model(FolderDatabase database, Path top, SplittableRandom random, Map<String, Integer> counts) {
+            this.database = database;
+            this.top = top;
+            this.random = random;
+            this.counts = counts;
+        }
+
+        void run() throws IOException {
+            List<Folder> folders = List.of(new Folder(top.resolve("a")), new Folder(top.resolve("b")));
+            assertTrue(push(folders.getFirst()));
+            for (int step = 0; step < 100; step++) {
+                Folder folder = pick(folders);
+                for (int edits = random.nextInt(4); edits > 0; edits--) {
+                    edit(folder);
+                }
+                if (folder.isHalfPulled || random.nextInt(3) == 0) {
+                    maybeKill(List.of("downloading", "updating"), 8);
+                    pull(folder, random.nextInt(5) == 0 ? pick(labels.keySet()) : latest(),
+                            pick(List.of(Policy.FAIL, Policy.LOCAL_WINS, Policy.LOCAL_WINS)));
+                }
+                if (!folder.isHalfPulled && random.nextBoolean()) {
+                    maybeKill(List.of("", "preparing", "uploading", "publishing"), 16);
+                    push(folder);
+                }
+                if (random.nextInt(6) == 0) {
+                    collect();
+                }
+            }
+            for (Folder folder : folders) {
+                pull(folder, latest(), Policy.LOCAL_WINS);
+                assertTrue(push(folder));
+            }
+            assertEquals(List.of(), database.namespace.drafts().list(MOUNT));
+            collect();
+            for (String label : labels.keySet()) {
+                verify(label);
+            }
+        }
+
+        private <T> T pick(Collection<T> values) {
+            return List.copyOf(values).get(random.nextInt(values.size()));
+        }
+
+        private String latest() {
+            return labels.lastEntry().getKey();
+        }
+
+        private void maybeKill(List<String> phases, int steps) {
+            if (random.nextInt(5) < 2) {
+                database.killIn(pick(phases), random.nextInt(steps));
+            }
+        }
+
+        private static Set<String> differing(Map<String, String> a, Map<String, String> b) {
+            return Stream.concat(a.keySet().stream(), b.keySet().stream())
+                    .filter(path -> !Objects.equals(a.get(path), b.get(path)))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+
+        private void edit(Folder folder) throws IOException {
+            String text = random.nextInt(3) == 0 ? "t" + serial++ : large(serial++);
+            List<String> files = read(folder.path).keySet().stream()
+                    .filter(path -> !Files.isSymbolicLink(folder.path.resolve(path))).toList();
+            if (folder.isHalfPulled) {
+                // Undoing a step of an interrupted pull looks as if the pull had not reached it, so only new bytes are written here.
+                if (!files.isEmpty()) {
+                    String path = pick(files);
+                    write(folder.path, path, text);
+                    folder.edited.add(path);
+                }
+                return;
+            }
+            Path old = files.isEmpty() ? null : folder.path.resolve(pick(files));
+            switch (random.nextInt(old == null ? 6 : 11)) {
+                case 0 -> free(folder);
+                case 1 -> Files.createSymbolicLink(free(folder), Path.of("../" + serial));
+                case 6 -> Files.writeString(old, text);
+                case 7 -> assertTrue(old.toFile().setExecutable(!Files.isExecutable(old), false));
+                case 8 -> Files.move(Files.copy(old, top.resolve("moving")), free(folder));
+                case 9, 10 -> Files.move(
+                        Files.move(random.nextBoolean() || old.getParent().equals(folder.path) ? old : old.getParent(),
+                                top.resolve("moving")),
+                        free(folder));
+                default -> Files.writeString(free(folder), text);
+            }
+        }
+
+        /** Returns a random path, after deleting what was in its way. */
+        private Path free(Folder folder) throws IOException {
+            List<String> names = List.of("a", "a.b", "A", "c d");
+            Path at = folder.path.resolve(pick(names));
+            for (int depth = pick(List.of(0, 1, 1, 1, 2, 2)); depth > 0; depth--) {
+                if (!Files.isDirectory(at, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.deleteIfExists(at);
+                    Files.createDirectory(at);
+                }
+                at = at.resolve(pick(names));
+            }
+            Folders.delete(at);
+            return at;
+        }
+
+        private boolean push(Folder folder) throws IOException {
+            Map<String, String> files = read(folder.path);
+            String label = "v" + serial++;
+            String outcome;
+            try {
+                boolean isAccepted = database.push(folder.path, label).conflicts().isEmpty();
+                assertEquals(isAccepted, database.labels().contains(label));
+                outcome = "push";
+            } catch (Killed _) {
+                outcome = "killed push";
+            }
+            assertEquals(files, read(folder.path));
+            boolean isPublished = database.labels().contains(label);
+            counts.merge(outcome + (isPublished ? ", published" : ", not published"), 1, Integer::sum);
+            if (isPublished) {
+                Map<String, String> before = labels.isEmpty() ? Map.of() : labels.get(latest());
+                differing(before, files).forEach(path -> assertEquals(folder.base.get(path), before.get(path),
+                        "the push undid a change of " + path));
+                labels.put(label, files);
+                folder.base = files;
+            }
+            database.pull(top.resolve("mirror"), null, Policy.MIRROR);
+            assertEquals(labels.get(latest()), read(top.resolve("mirror")));
+            return isPublished;
+        }
+
+        private void pull(Folder folder, String label, Policy policy) throws IOException {
+            Map<String, String> before = read(folder.path);
+            Map<String, String> wanted = labels.get(label);
+            if (!folder.isHalfPulled) {
+                folder.edited = differing(before, folder.base);
+                folder.matched.clear();
+            }
+            Report report = null;
+            try {
+                report = database.pull(folder.path, label, policy);
+            } catch (Killed _) {
+                folder.isHalfPulled = true;
+            }
+            counts.merge(report == null ? "killed pull" : report.conflicts().isEmpty() ? "pull" : "rejected pull", 1,
+                    Integer::sum);
+            Map<String, String> after = read(folder.path);
+            for (String path : differing(before, after)) {
+                assertTrue(!folder.edited.contains(path) || folder.matched.contains(path),
+                        "the pull lost the edit of " + path);
+                assertTrue(after.get(path) == null || after.get(path).equals(wanted.get(path)), path);
+            }
+            if (report == null) {
+                folder.edited.stream().filter(path -> Objects.equals(after.get(path), wanted.get(path)))
+                        .forEach(folder.matched::add);
+            } else if (report.conflicts().isEmpty()) {
+                for (String path : policy == Policy.FAIL ? differing(after, wanted) : Set.<String>of()) {
+                    assertTrue(folder.edited.contains(path), "the pull left out " + path);
+                }
+                folder.base = wanted;
+                folder.isHalfPulled = false;
+            } else {
+                assertEquals(before, after);
+            }
+        }
+
+        private void collect() throws IOException {
+            String retired = pick(labels.keySet());
+            if (!retired.equals(latest())) {
+                SnapshotInfo snapshot = database.namespace.resolveVersion(MOUNT, retired, FolderDatabase.PATH)
+                        .snapshot();
+                database.namespace.retireSnapshot(MOUNT, snapshot.rootInode(), snapshot.readVersion(), true);
+                labels.remove(retired);
+            }
+            counts.merge("collected blobs", database.collect(), Integer::sum);
+            verify(pick(labels.keySet()));
+        }
+
+        private void verify(String label) throws IOException {
+            database.pull(top.resolve("check"), label, Policy.FAIL);
+            assertEquals(labels.get(label), read(top.resolve("check")), label);
+            Folders.delete(top.resolve("check"));
+        }
+    }
+}

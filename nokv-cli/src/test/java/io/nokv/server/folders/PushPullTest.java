@@ -1,0 +1,273 @@
+package io.nokv.server.folders;
+
+import static io.nokv.server.folders.FolderDatabase.MOUNT;
+import static io.nokv.server.folders.Folders.blobs;
+import static io.nokv.server.folders.Folders.large;
+import static io.nokv.server.folders.Folders.read;
+import static io.nokv.server.folders.Folders.write;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.server.folders.FolderDatabase.Killed;
+import io.nokv.server.folders.Pull.Policy;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The guarantees of push and pull, one by one. {@link FolderModelTest} has the combinations. */
+@Tag(Tier.INTEGRATION)
+class PushPullTest {
+    private static final XattrName TAG = XattrName.of("user.tag");
+
+    @TempDir
+    private Path top;
+    private FolderDatabase db;
+    private Path a;
+    private Path b;
+
+    @BeforeEach
+    void pushFirstVersion() throws IOException {
+        db = new FolderDatabase(top);
+        a = top.resolve("a");
+        b = top.resolve("b");
+        write(a, "d/x", large("x"));
+        write(a, "y", "y");
+        db.push(a, "v1");
+    }
+
+    @AfterEach
+    void close() {
+        db.close();
+    }
+
+    private Stat stat(String path) {
+        return db.namespace.stat(MOUNT, EntryPath.of("/sets/ds/" + path), Set.of(Stat.Part.XATTRS, Stat.Part.CONTENT),
+                0);
+    }
+
+    private long inode(String path) {
+        return stat(path).entry().inode();
+    }
+
+    private void tag(String path) {
+        db.namespace.apply(new Mutation.SetXattr(MOUNT, inode(path), TAG, new byte[1], Mutation.XattrMode.ANY), null);
+    }
+
+    private void store(String path, Content content) {
+        db.namespace.apply(Change.create(MOUNT, EntryPath.of("/sets/ds/" + path), NewInode.file(0644))
+                .creatingParents(NewInode.directory(0755)), null);
+        db.namespace.transact(MountContents.replace(MOUNT, inode(path), content), null);
+    }
+
+    private static void fails(String message, Executable command) {
+        Exception failure = assertThrows(Exception.class, command);
+        assertTrue(failure.toString().contains(message), failure.toString());
+    }
+
+    @Test
+    void movedAndChangedFilesKeepTheirAttributes() throws IOException {
+        db.namespace.apply(new Mutation.Link(MOUNT, inode("y"), inode(""), FileName.of("link")), null);
+        List.of("", "d/x", "y").forEach(this::tag);
+        List<Long> inodes = List.of(inode(""), inode("d/x"));
+        db.pull(a, null, Policy.FAIL);
+        db.pull(b, null, Policy.FAIL);
+        Files.move(a.resolve("d"), a.resolve("e"));
+        write(a, "y", "new");
+        assertEquals(3, db.push(a, "v2").bytes());
+        assertEquals(inodes, List.of(inode(""), inode("e/x")));
+        List.of("", "e/x", "y").forEach(path -> assertEquals(1, stat(path).xattrs().size(), path));
+        assertEquals(3, db.pull(b, "v2", Policy.FAIL).bytes());
+        assertEquals(read(a), read(b));
+    }
+
+    @Test
+    void filesOfOtherClientsGetADigestAndTheirOwnBytesButKeepTheirChecksums() throws IOException {
+        write(top, "imported/f", "far");
+        db.namespace.contents().setStorage(MOUNT,
+                db.namespace.mount(MOUNT).storage().withLocationPrefixes(List.of(top.toUri().toString())));
+        store("far", Content.ofLocation(3, top.resolve("imported/f").toUri().toString()));
+        store("plain", Content.inline("abc".getBytes(UTF_8)));
+        store("s3", Content.inline("abcd".getBytes(UTF_8)).withChecksum("etag:1"));
+        db.pull(a, null, Policy.FAIL);
+        assertEquals(1, db.push(a, "v2").files());
+        assertEquals("sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
+                stat("plain").content().content().checksum());
+        assertEquals("etag:1", stat("s3").content().content().checksum());
+        Files.delete(top.resolve("imported/f"));
+        db.pull(b, "v2", Policy.FAIL);
+        assertEquals(read(a), read(b));
+    }
+
+    @Test
+    void aFolderWithoutABaseOverwritesNothingUnlessTold() throws IOException {
+        write(b, "y", "mine");
+        write(b, "z", "extra");
+        assertEquals(Set.of("d", "d/x", "y"), db.push(b, "v2").conflicts());
+        assertEquals(Set.of("y"), db.pull(b, "v1", Policy.FAIL).conflicts());
+        assertEquals(Map.of("y", "mine", "z", "extra"), read(b));
+        db.push(b, "v2", true);
+        write(a, "y", "other");
+        write(a, "own", "own");
+        db.pull(a, "v2", Policy.STORED_WINS);
+        assertEquals(Map.of("y", "mine", "z", "extra", "own", "own"), read(a));
+        db.pull(a, "v2", Policy.MIRROR);
+        assertEquals(read(b), read(a));
+    }
+
+    @Test
+    void aChangeDuringThePushIsKept() throws IOException {
+        write(a, "z", large("z"));
+        db.onceIn("publishing", _ -> store("d/late", MountContents.EMPTY));
+        assertEquals(Set.of("d/late"), db.push(a, "v2").conflicts());
+        db.pull(a, null, Policy.FAIL);
+        db.onceIn("publishing", _ -> tag("y"));
+        db.push(a, "v2");
+        assertEquals(1, stat("y").xattrs().size());
+        assertEquals(2, blobs(db.blobs).size());
+    }
+
+    @Test
+    void labelsAndQuotasAreCheckedBeforeTheUpload() throws IOException {
+        assertEquals(db.namespace.snapshots(MOUNT).getFirst().readVersion(), db.push(a, "v1").version());
+        write(a, "d/z", large("z"));
+        db.namespace.snapshotSubtree(MOUNT, inode("d"), "below");
+        fails("choose another label", () -> db.push(a, "v1"));
+        fails("choose another label", () -> db.push(a, "below"));
+        fails("at most", () -> db.push(a, "v".repeat(5_000)));
+        for (long scope : List.of(inode("d"), inode(""), stat("").entry().parent(), Namespace.ROOT_INODE,
+                QuotaScope.ofUser(0))) {
+            db.namespace.setQuota(MOUNT, scope, 9_000, 0);
+            fails("the push needs", () -> db.push(a, "v2"));
+            db.namespace.setQuota(MOUNT, scope, 0, 0);
+        }
+        assertEquals(1, blobs(db.blobs).size());
+        db.namespace.setQuota(MOUNT, inode(""), 10_001, 0);
+        db.push(a, "v2");
+        assertEquals(10_001, db.namespace.quota(MOUNT, inode("")).usedBytes());
+    }
+
+    @Test
+    void interruptedCommandsResume() throws IOException {
+        for (int i = 0; i < 300; i++) {
+            write(a, "many/" + i, "file " + i);
+        }
+        db.killIn("uploading", 280);
+        assertThrows(Killed.class, () -> db.push(a, "v2"));
+        assertEquals(List.of("v1"), db.labels());
+        assertEquals(50, db.push(a, "v2").files());
+        db.killIn("downloading", 280);
+        assertThrows(Killed.class, () -> db.pull(b, "v2", Policy.FAIL));
+        assertTrue(db.pull(b, "v2", Policy.FAIL).files() < 50);
+        assertEquals(read(a), read(b));
+    }
+
+    @Test
+    void aFileThatChangesWhileItIsReadIsNotPublished() throws IOException {
+        write(a, "big", "0".repeat(1 << 20));
+        AtomicInteger steps = new AtomicInteger();
+        db.step = phase -> {
+            if (phase.equals("uploading") && steps.incrementAndGet() == 2) {
+                write(a, "big", "1".repeat(1 << 20));
+            }
+        };
+        fails("big changed", () -> db.push(a, "v2"));
+        assertEquals(List.of("v1"), db.labels());
+    }
+
+    @Test
+    void anEditDuringThePullIsKept() throws IOException {
+        write(a, "y", "2");
+        db.push(a, "v2");
+        db.onceIn("updating", _ -> write(a, "y", "3"));
+        fails("y changed", () -> db.pull(a, "v1", Policy.FAIL));
+        assertEquals("3", read(a).get("y"));
+    }
+
+    @Test
+    void damageChangesNoFile() throws IOException {
+        store("wrong", Content.inline(new byte[1]).withChecksum("sha256:" + "0".repeat(64)));
+        fails("do not match their SHA-256", () -> db.pull(b, null, Policy.FAIL));
+        assertEquals(Map.of(), read(b));
+        Files.writeString(blobs(db.blobs).getFirst(), "?", StandardOpenOption.WRITE);
+        fails("d/x", () -> db.pull(top.resolve("c"), "v1", Policy.FAIL));
+        try (DirectoryStream<Path> states = Files.newDirectoryStream(a.resolve(".nokv"), "base-*")) {
+            Path state = states.iterator().next();
+            byte[] bytes = Files.readAllBytes(state);
+            bytes[20] ^= 1;
+            Files.write(state, bytes);
+        }
+        fails("is damaged", () -> db.push(a, "v2"));
+    }
+
+    @Test
+    void aPullWritesNothingThroughASymlinkOrIntoItsState() throws IOException {
+        Path outside = Files.createDirectory(top.resolve("outside"));
+        store(".nokv/planted", MountContents.EMPTY);
+        Files.createSymbolicLink(Files.createDirectory(b).resolve("d"), outside);
+        Files.createSymbolicLink(b.resolve("y"), outside.resolve("y"));
+        assertEquals(Set.of("d", "y"), db.pull(b, null, Policy.FAIL).conflicts());
+        db.pull(b, null, Policy.LOCAL_WINS);
+        db.pull(b, null, Policy.MIRROR);
+        assertEquals(read(a), read(b));
+        store("d/new", MountContents.EMPTY);
+        db.onceIn("updating", _ -> {
+            Folders.delete(b.resolve("d"));
+            Files.createSymbolicLink(b.resolve("d"), outside);
+        });
+        fails("d changed", () -> db.pull(b, null, Policy.FAIL));
+        assertEquals(Map.of(), read(outside));
+        assertFalse(Files.exists(b.resolve(".nokv/planted")));
+    }
+
+    @Test
+    void namesThatCannotBeToldApartAreRejected() throws IOException {
+        for (List<String> pair : List.of(List.of("d/a", "d/A"), List.of("\u00e9", "e\u0301"), List.of("a", "a. "),
+                List.of(".nokv", ".no\u200ckv"))) {
+            fails("cannot tell", () -> NameCollisions.check(pair.stream(), _ -> false));
+        }
+        NameCollisions.check(Stream.of("d/a", "e/A"), _ -> false);
+        assertFalse(NameCollisions.in(top).areDistinct(List.of("same", "same")));
+        db.namespace.apply(new Mutation.Create(MOUNT, inode(""), FileName.of(new byte[]{-1}), NewInode.file(0644)),
+                null);
+        fails("not valid UTF-8", () -> db.pull(b, null, Policy.FAIL));
+    }
+
+    @Test
+    void aDirectoryThatCannotBeListedFailsThePush() throws IOException {
+        // Permissions do not stop root, but a path above PATH_MAX does.
+        String deep = ("n".repeat(250) + "/").repeat(9);
+        write(b, deep + "f", "");
+        Path nested = Files.move(b, Files.createDirectories(a.resolve(deep)).resolve("b"));
+        assertThrows(FileSystemException.class, () -> db.push(a, "v2"));
+        Files.move(nested, b);
+    }
+}
