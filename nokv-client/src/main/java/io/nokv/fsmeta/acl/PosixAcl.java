@@ -100,6 +100,12 @@ public record PosixAcl(List<PosixAcl.Item> items) {
                 new Item(OTHER, 0, NO_ID))).with(mode);
     }
 
+    /** Returns an ACL whose mask is the group bits of {@code mode}, and that gives the owning group only the rights of others. */
+    public static PosixAcl ofMask(int mode) {
+        return new PosixAcl(List.of(new Item(USER_OBJ, 0, NO_ID), new Item(GROUP_OBJ, mode & ALL, NO_ID),
+                new Item(MASK, 0, NO_ID), new Item(OTHER, 0, NO_ID))).with(mode);
+    }
+
     /** Parses an ACL; a value without bytes has no entries. INVALID_ARGUMENT. */
     public static PosixAcl decode(byte[] value) {
         if (value.length == 0) {

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param groupName empty if unknown
  * @param inode the file's number in the source, or 0 if unknown
  * @param birthNs the time at which the source created the file, or 0 if unknown
+ * @param isMountPoint whether a file system is mounted on the directory in the source
  */
-public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs) {
+public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
+        boolean isMountPoint) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
@@ -33,6 +35,8 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     private static final int GROUP_IS_OWNER = 16;
     private static final int INODE = 32;
     private static final int BIRTH = 64;
+    /** It has no payload, so a client of release 0.5.0 can read a packed listing that has it. */
+    private static final int MOUNT_POINT = 128;
 
     /** @throws NamespaceException INVALID_ARGUMENT if a value is out of range */
     public SourceFacts {
@@ -46,13 +50,19 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         }
     }
 
+    /** Creates the facts of a file that is no mount point. */
+    public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs) {
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, false);
+    }
+
     public static boolean isValidName(String name) {
         return name.indexOf(0) < 0
                 && (name.length() <= MAX_NAME_BYTES / 3 || name.getBytes(UTF_8).length <= MAX_NAME_BYTES);
     }
 
     public boolean isEmpty() {
-        return allocatedBytes == UNKNOWN && inode == 0 && birthNs == 0 && ownerName.isEmpty() && groupName.isEmpty();
+        return allocatedBytes == UNKNOWN && inode == 0 && birthNs == 0 && ownerName.isEmpty() && groupName.isEmpty()
+                && !isMountPoint;
     }
 
     /** Returns the allocated bytes as totals count them, which is 0 if they are unknown. */
@@ -70,7 +80,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return isEmpty() || !(sizeChanges || uidChanges || gidChanges)
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
-                        gidChanges ? "" : groupName, inode, birthNs);
+                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint);
     }
 
     /**
@@ -82,7 +92,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         int present = (allocatedBytes == UNKNOWN ? 0 : allocatedBytes % BLOCK_BYTES == 0 ? BLOCKS : BYTES)
                 | (ownerName.isEmpty() ? 0 : OWNER)
                 | (groupName.isEmpty() ? 0 : groupName.equals(ownerName) ? GROUP_IS_OWNER : GROUP)
-                | (inode == 0 ? 0 : INODE) | (birthNs == 0 ? 0 : BIRTH);
+                | (inode == 0 ? 0 : INODE) | (birthNs == 0 ? 0 : BIRTH) | (isMountPoint ? MOUNT_POINT : 0);
         out.u8(present);
         if (allocatedBytes != UNKNOWN) {
             out.varint((present & BLOCKS) == 0 ? allocatedBytes : allocatedBytes / BLOCK_BYTES);
@@ -112,7 +122,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         long inode = (present & INODE) == 0 ? 0 : in.varint();
         long birthNs = (present & BIRTH) == 0 ? 0 : baseNs + in.signedVarint();
         try {
-            return new SourceFacts(allocated, owner, group, inode, birthNs);
+            return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }

@@ -1,7 +1,9 @@
 package io.nokv.load.directory;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
@@ -35,15 +37,17 @@ final class DirectorySource implements TreeSource {
     private final Tally tally;
     private final Posix posix;
     private final LocalEntries entries;
+    private final MissingMounts mounts;
     private final Map<ImportOptions.FileId, FirstName> firstNames = new HashMap<>();
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
-    DirectorySource(ImportOptions options, Tally tally, Posix posix) {
+    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix) {
         this.options = options;
         this.tally = tally;
         this.posix = posix;
         this.entries = new LocalEntries(options, (_, cause) -> tally.failed(cause));
+        this.mounts = new MissingMounts(namespace, entries, posix);
     }
 
     /**
@@ -57,11 +61,14 @@ final class DirectorySource implements TreeSource {
         PathEntry entry;
         try (Posix.Directory top = posix.openDirectory(entries.localPath(path), true)) {
             status = top.status();
-            entry = entries.entry(path, status, top, SELF);
+            entry = entries.entry(path, status, top, SELF, top.parentDevice());
         }
         tally.bytes(status.size());
         tally.at(entries.localPath(path));
         try (TreeScan scan = new TreeScan(options, entries, posix, threads, status.device())) {
+            try (Posix.Directory top = posix.openDirectory(entries.localPath(path), true)) {
+                top.requireSame(status);
+            }
             isEmpty = scan.isEmpty();
             writer.accept(entry);
             for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
@@ -136,6 +143,15 @@ final class DirectorySource implements TreeSource {
     @Override
     public boolean pinsMtimes() {
         return true;
+    }
+
+    @Override
+    public boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
+        boolean isUnmounted = mounts.isMissing(entry, stored) || (hasSameParent && mounts.wasCovered(entry, stored));
+        if (isUnmounted) {
+            tally.unmounted(MissingMounts.message(entries.shown(entry.path)), options.delete() && !entry.isPartial);
+        }
+        return isUnmounted;
     }
 
     /** An empty source may be a mount point whose file system is not mounted, so the trash keeps the stored entries. */

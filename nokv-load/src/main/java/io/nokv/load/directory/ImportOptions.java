@@ -1,7 +1,9 @@
 package io.nokv.load.directory;
 
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.tree.BytePaths;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to import and how.
@@ -10,7 +12,7 @@ import java.util.Set;
  * @param mount registered when it does not exist
  * @param target path of the directory in the mount that takes the source's entries; made when it does not exist
  * @param oneFileSystem leaves out what lies below mount points inside the source
- * @param excluded directories that are left out with everything below
+ * @param excluded the rules for entries that are left out with everything below
  * @param stepsPerTransaction 1 to 5,000
  * @param inFlight transactions on their way at once, at least 1
  * @param delete removes what the source does not have
@@ -18,17 +20,24 @@ import java.util.Set;
  * @param xattrs brings extended attributes along
  * @param locations whether each file gets its path in the source as a file:// location
  * @param scanThreads the number of threads that read the source
+ * @param forgottenMounts the {@link BytePaths} of the mount points whose file systems are gone for good
  */
-public record ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
+public record ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem,
+        Set<? extends Exclusion> excluded,
         int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations,
-        int scanThreads) {
+        int scanThreads, Set<String> forgottenMounts) {
     /** A thread mostly waits for the file server, so there are more of them than cores. */
     public static final int DEFAULT_SCAN_THREADS = 64;
 
-    /** Which file it is, on this machine. */
-    public record FileId(long device, long inode) {
+    /** The identity of a file on this machine. The birth time, or 0, distinguishes the files that reuse a number. As a rule, it excludes that directory. */
+    public record FileId(long device, long inode, long birthNs) implements Exclusion {
         public static FileId of(FileStatus status) {
-            return new FileId(status.device(), status.inode());
+            return new FileId(status.device(), status.inode(), status.birthNs());
+        }
+
+        @Override
+        public boolean matches(String path, @Nullable FileStatus directory) {
+            return directory != null && equals(of(directory));
         }
     }
 
@@ -42,36 +51,43 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
         }
     }
 
-    public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
+    public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem,
+            Set<? extends Exclusion> excluded,
             int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations) {
         this(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete, dryRun, xattrs,
-                locations, DEFAULT_SCAN_THREADS);
+                locations, DEFAULT_SCAN_THREADS, Set.of());
     }
 
     /** Brings entries and deletes none. */
-    public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
+    public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem,
+            Set<? extends Exclusion> excluded,
             int stepsPerTransaction, int inFlight) {
         this(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, false, false, false, false);
     }
 
+    /** Returns whether any rule {@linkplain Exclusion#matches matches} an entry. */
+    boolean excludes(byte[] path, @Nullable FileStatus directory) {
+        return !excluded.isEmpty() && excluded.stream().anyMatch(rule -> rule.matches(BytePaths.of(path), directory));
+    }
+
     public ImportOptions withDelete(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, value,
-                dryRun, xattrs, locations, scanThreads);
+                dryRun, xattrs, locations, scanThreads, forgottenMounts);
     }
 
     public ImportOptions withDryRun(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                value, xattrs, locations, scanThreads);
+                value, xattrs, locations, scanThreads, forgottenMounts);
     }
 
     public ImportOptions withXattrs(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                dryRun, value, locations, scanThreads);
+                dryRun, value, locations, scanThreads, forgottenMounts);
     }
 
     public ImportOptions withScanThreads(int value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                dryRun, xattrs, locations, value);
+                dryRun, xattrs, locations, value, forgottenMounts);
     }
 
     /** The whole of {@code source} into the root of {@code mount}. */

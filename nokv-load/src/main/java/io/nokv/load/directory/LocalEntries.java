@@ -1,6 +1,7 @@
 package io.nokv.load.directory;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
@@ -28,7 +29,7 @@ import java.util.function.BiConsumer;
 record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) {
     private static final String UNESCAPED = "/-._~";
 
-    PathEntry entry(byte[] path, FileStatus status, Posix.Directory directory, byte[] name) {
+    PathEntry entry(byte[] path, FileStatus status, Posix.Directory directory, byte[] name, long parentDevice) {
         PathEntry entry = new PathEntry();
         entry.path = path;
         entry.type = status.type();
@@ -50,8 +51,14 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         }
         entry.ownerName = OwnerNames.USERS.of(status.uid());
         entry.groupName = OwnerNames.GROUPS.of(status.gid());
+        if (entry.isDirectory()) {
+            entry.set(EntryField.MOUNT_POINT, status.isMountPoint(parentDevice) ? 1 : 0);
+        }
         if (options.xattrs()) {
             readXattrs(entry, directory, name);
+        }
+        if (!entry.hasAllXattrs && status.type() != FileType.SYMLINK) {
+            readAcl(entry, status, directory, name);
         }
         if (options.locations() && status.type() == FileType.FILE) {
             setLocation(entry);
@@ -80,8 +87,24 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         entry.hasAllXattrs = true;
     }
 
+    /** Reads the access ACL, because the mode alone would give the mask's rights to the whole group, and would drop the entries that deny access. */
+    private void readAcl(PathEntry entry, FileStatus status, Posix.Directory directory, byte[] name) {
+        try {
+            Xattr acl = directory.findXattr(name, PosixAcl.ACCESS);
+            entry.xattrs = acl == null ? List.of() : List.of(acl);
+            entry.hasOnlyAcl = true;
+        } catch (PosixException e) {
+            if (e.errno() == PosixException.ENOENT) {
+                throw e;
+            }
+            entry.set(EntryField.MODE, status.mode() & ~077);
+            failures.accept(entry.path,
+                    "only the owner gets access, because the ACL cannot be read: " + e.getMessage());
+        }
+    }
+
     private void setLocation(PathEntry entry) {
-        String location = uri(entry);
+        String location = uri(entry.path);
         if (location.length() > Content.MAX_LOCATION_BYTES) {
             failures.accept(entry.path,
                     "the location of " + shown(entry.path) + " exceeds " + Content.MAX_LOCATION_BYTES
@@ -91,9 +114,10 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         }
     }
 
-    private String uri(PathEntry entry) {
+    /** Returns the location of the file at a path. */
+    String uri(byte[] path) {
         StringBuilder out = new StringBuilder();
-        for (byte b : localPath(entry.path)) {
+        for (byte b : localPath(path)) {
             if (b > 0 && (Character.isLetterOrDigit(b) || UNESCAPED.indexOf(b) >= 0)) {
                 out.append((char) b);
             } else {
@@ -123,7 +147,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
 
     /** Keeps a location that refers to the file itself and pins its new mtime, even without {@link ImportOptions#locations}. */
     void adjustContent(PathEntry entry, Content stored) {
-        if (stored.kind() == Content.Kind.LOCATION && stored.location().equals(uri(entry))) {
+        if (stored.kind() == Content.Kind.LOCATION && stored.location().equals(uri(entry.path))) {
             entry.content = (stored.size() == entry.get(EntryField.SIZE, 0)
                     ? stored
                     : Content.ofLocation(0, stored.location())).withMtimePin(entry.get(EntryField.MTIME, 0));

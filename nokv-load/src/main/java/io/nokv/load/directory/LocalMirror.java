@@ -1,6 +1,7 @@
 package io.nokv.load.directory;
 
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Identifiers;
@@ -87,6 +88,8 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final ScanThreads threads;
     private final LocalEntries entries;
     private final MountPoints mounts;
+    /** The directories without their file systems that the current write has met. */
+    private final Set<String> unmounted = new HashSet<>();
     private final MountTable mountTable = new MountTable();
     private final PathReader reader;
     private final TreeEdits edits;
@@ -149,11 +152,11 @@ public final class LocalMirror implements Mirror, TreeSource {
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
         this.threads = new ScanThreads(source.scanThreads(), opener);
-        this.mounts = new MountPoints(context.memo());
+        this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
         this.reader = new PathReader(source, entries, posix, threads, mounts, this::unreadable);
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
         this.links = new SharedNames(edits, this::status);
-        this.renames = new Renames(edits, this::status, watching == Watching.NONE);
+        this.renames = new Renames(edits, entries, this::status, watching == Watching.NONE);
         this.recent = new RecentMoves(edits, scratch, unsettled);
         this.arrivals = new Sweep(edits, this::names);
         this.comparison = new Sweep(edits, this::names);
@@ -268,6 +271,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     /** Writes the found entries, and notes the absent ones for a second look. */
     private void write(State state, long since) {
         writeCause = since;
+        unmounted.clear();
         links.startBatch();
         for (Found found : state.found()) {
             PathEntry entry = found.entry();
@@ -287,6 +291,10 @@ public final class LocalMirror implements Mirror, TreeSource {
         }
         lacksEntries |= !new FoundWrites(state, edits, problems,
                 () -> new TreeWriter(context.namespace(), context.target(), options, this, counters)).run();
+        for (String point : unmounted) {
+            state.absent().removeIf(path -> path.startsWith(point + "/"));
+            state.directories().keySet().removeIf(path -> path.equals(point) || path.startsWith(point + "/"));
+        }
         state.absent().forEach(problems::forget);
         state.absent().removeIf(path -> since != Hints.NEVER && (kept.contains(path) || released.contains(path)));
         Absence absence = new Absence(Hints.now(), since);
@@ -557,6 +565,20 @@ public final class LocalMirror implements Mirror, TreeSource {
             recent.labelsFor(writeCause).displace(path, stored, storedLabels, how, heir,
                     !arrived.isEmpty() || recent.isHinted(stored));
         }
+    }
+
+    @Override
+    public boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
+        if (!new MissingMounts(context.namespace(), entries, posix).isMissing(entry, stored)) {
+            return false;
+        }
+        String message = MissingMounts.message(entries.shown(entry.path));
+        if (entry.path.length == 0) {
+            throw new InputException(message);
+        }
+        unmounted.add(BytePaths.of(entry.path));
+        unreadable(BytePaths.of(entry.path), message, false);
+        return true;
     }
 
     @Override

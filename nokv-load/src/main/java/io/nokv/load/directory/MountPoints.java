@@ -13,20 +13,21 @@ final class MountPoints {
 
     /** The {@link BytePaths} at which a file system has been seen. */
     private final Set<String> paths = new TreeSet<>();
-    private long topInode;
+    /** The inode number of the top directory, combined with its birth time because numbers are reused. Earlier releases stored only the number. */
+    private long topIdentity;
 
-    MountPoints(String memo) {
+    MountPoints(String memo, Set<String> forgotten) {
         if (!memo.isEmpty()) {
             List<String> parts = List.of(memo.split(SEPARATOR, -1));
-            topInode = Long.parseLong(parts.getFirst());
+            topIdentity = Long.parseLong(parts.getFirst());
             paths.addAll(parts.subList(1, parts.size()));
         }
+        paths.removeAll(forgotten);
     }
 
     /** Records a directory, and returns whether it has lost its file system. */
     boolean isUnmounted(String path, FileStatus directory, long parentDevice) {
-        // A bind mount can have the device of its parent.
-        if (directory.device() != parentDevice || directory.isMountRoot()) {
+        if (directory.isMountPoint(parentDevice)) {
             paths.add(path);
             return false;
         }
@@ -44,16 +45,16 @@ final class MountPoints {
 
     /** Returns whether the top directory is not the one that was followed before.  Linux reports bind mounts only since version 5.8. */
     boolean isOtherTop(FileStatus top) {
-        return top.inode() != topInode;
+        return (top.inode() ^ top.birthNs()) != topIdentity && top.inode() != topIdentity;
     }
 
     void setTop(FileStatus top) {
-        topInode = top.inode();
+        topIdentity = top.inode() ^ top.birthNs();
     }
 
     /** Returns as many of the paths as fit into a memo. */
     String memo() {
-        StringBuilder memo = new StringBuilder().append(topInode);
+        StringBuilder memo = new StringBuilder().append(topIdentity);
         for (String path : paths) {
             // A byte above 127 takes two.
             if (memo.length() + SEPARATOR.length() + path.length() <= Source.MAX_MEMO_BYTES / 2) {

@@ -1,7 +1,6 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the present state of some paths of a local tree. It goes down from the top, so it follows no symlink and notices a missing file system. */
 final class PathReader {
     private static final byte[] SELF = {'.'};
-    private static final byte[] PARENT = {'.', '.'};
+
     private static final int NAMES_PER_TASK = 32;
 
     /** An entry of the source, with its status. */
@@ -68,20 +67,22 @@ final class PathReader {
     State read(Collection<String> paths) {
         SortedSet<String> all = new TreeSet<>(BytePaths.DEPTH_FIRST);
         paths.forEach(path -> BytePaths.addWithAncestors(path, all));
+        all.removeIf(path -> options.excludes(BytePaths.bytes(path), null));
         State state = new State(new ArrayList<>(), new ArrayList<>(), new HashMap<>());
         try (Posix.Directory top = open(posix, "")) {
             FileStatus status = top.status();
-            if (mounts.isUnmounted("", status, top.status(PARENT).device())) {
+            long parentDevice = top.parentDevice();
+            if (mounts.isUnmounted("", status, parentDevice)) {
                 throw new InputException(unmounted(""));
             }
-            add(state, new Found("", entries.entry(new byte[0], status, top, SELF), status), true);
+            add(state, new Found("", entries.entry(new byte[0], status, top, SELF, parentDevice), status), true);
         }
         // A level is read concurrently, once the one above has shown which of its paths are directories.
         Map<Long, List<String>> levels = new TreeMap<>();
         all.forEach(path -> levels.computeIfAbsent(path.chars().filter(c -> c == '/').count(), _ -> new ArrayList<>())
                 .add(path));
         for (List<String> level : levels.values()) {
-            threads.map(siblings(level, state), posix, this::read)
+            threads.map(siblings(level, state), posix, (calls, siblings) -> read(calls, siblings, state))
                     .forEach(outcomes -> outcomes.forEach(outcome -> accept(outcome, state)));
         }
         state.found.sort(Comparator.comparing(Found::path, BytePaths.DEPTH_FIRST));
@@ -105,20 +106,21 @@ final class PathReader {
         return groups;
     }
 
-    private List<Outcome> read(Posix calls, List<String> siblings) {
+    private List<Outcome> read(Posix calls, List<String> siblings, State state) {
+        long device = Objects.requireNonNull(state.directories.get(BytePaths.parent(siblings.getFirst())));
         try (Posix.Directory parent = open(calls, BytePaths.parent(siblings.getFirst()))) {
-            return siblings.stream().map(path -> read(parent, path)).toList();
+            return siblings.stream().map(path -> read(parent, path, device)).toList();
         } catch (PosixException e) {
             return siblings.stream().map(path -> new Outcome(path, null, e)).toList();
         }
     }
 
-    private Outcome read(Posix.Directory parent, String path) {
+    private Outcome read(Posix.Directory parent, String path, long parentDevice) {
         byte[] name = BytePaths.name(path).bytes();
         try {
-            FileStatus status = parent.status(name);
+            FileStatus status = parent.status(name, !options.oneFileSystem());
             return new Outcome(path,
-                    new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name), status),
+                    new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name, parentDevice), status),
                     null);
         } catch (PosixException e) {
             return new Outcome(path, null, e);
@@ -139,7 +141,7 @@ final class PathReader {
         long device = Objects.requireNonNull(state.directories.get(BytePaths.parent(found.path)));
         FileStatus status = found.status;
         boolean isDirectory = status.type() == FileType.DIRECTORY;
-        if (isDirectory && options.excluded().contains(FileId.of(status))) {
+        if (isDirectory && options.excludes(found.entry.path, status)) {
             return;
         }
         boolean descends = isDirectory && (!options.oneFileSystem() || status.device() == device);
@@ -159,8 +161,7 @@ final class PathReader {
     }
 
     private String unmounted(String path) {
-        return entries.shown(BytePaths.bytes(path)) + " is not mounted, so its entries are kept; if its file system is"
-                + " gone for good, call drop_source and start the follower again";
+        return MissingMounts.message(entries.shown(BytePaths.bytes(path)));
     }
 
     private Posix.Directory open(Posix calls, String path) {

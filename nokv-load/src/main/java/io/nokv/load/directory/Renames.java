@@ -12,6 +12,7 @@ import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param source returns the status of a path in the source, or null
  * @param mayRepeat whether a rename can be reported again after it was applied
  */
-record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, boolean mayRepeat) {
+record Renames(TreeEdits edits, LocalEntries entries, Function<String, @Nullable FileStatus> source,
+        boolean mayRepeat) {
     private static final int MAX_PER_TRANSACTION = 500;
 
     /**
@@ -60,10 +62,26 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
         Map<String, Entry> stored = edits
                 .find(moves.stream().flatMap(move -> Stream.of(move.from(), move.to())).toList());
         List<Mutation> steps = new ArrayList<>();
-        moves.forEach(move -> plan(move, stored, steps));
+        Relocations locations = new Relocations(edits, entries);
+        moves.forEach(move -> plan(move, stored, steps, locations));
+        // The locations follow the renames, so that their events have the new paths. The ctimes of the renamed entries come last.
+        steps.sort(Comparator.comparing(step -> !(step instanceof Mutation.Rename)));
+        steps.addAll((int) steps.stream().filter(Mutation.Rename.class::isInstance).count(), locations.steps());
         if (!steps.isEmpty()) {
             edits.commit(steps);
         }
+    }
+
+    /** Returns whether a path or an ancestor is excluded. No scan would update or delete an entry that was moved there. */
+    private boolean isExcluded(String path) {
+        for (String at = path; !at.isEmpty() && !entries.options().excluded().isEmpty(); at = BytePaths.parent(at)) {
+            FileStatus status = source.apply(at);
+            if (entries.options().excludes(BytePaths.bytes(at),
+                    status != null && status.type() == FileType.DIRECTORY ? status : null)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isBelowAny(String path, Set<String> directories) {
@@ -97,10 +115,11 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
         return found[0];
     }
 
-    private void plan(Move move, Map<String, Entry> stored, List<Mutation> steps) {
+    private void plan(Move move, Map<String, Entry> stored, List<Mutation> steps, Relocations locations) {
         Entry moved = stored.get(move.from());
         Entry replaced = stored.get(move.to());
-        if (moved == null || move.to().startsWith(move.from() + "/") || move.from().startsWith(move.to() + "/")
+        if (moved == null || isExcluded(move.to()) || isExcluded(move.from()) || move.to().startsWith(move.from() + "/")
+                || move.from().startsWith(move.to() + "/")
                 || (replaced != null && replaced.inode() == moved.inode())) {
             return;
         }
@@ -114,6 +133,8 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
                 && FileIdentity.isSame(replaced.attributes(), atOldPath)) {
             addRename(moved, replaced.parent(), move, Mutation.RenameMode.EXCHANGE, status, steps);
             steps.add(ctimeOf(replaced, atOldPath));
+            locations.add(moved, move.from(), move.to());
+            locations.add(replaced, move.to(), move.from());
             return;
         }
         boolean isDirectory = moved.attributes().isDirectory();
@@ -130,6 +151,7 @@ record Renames(TreeEdits edits, Function<String, @Nullable FileStatus> source, b
         long parent = edits.makeDirectories(stored, BytePaths.parent(move.to()));
         if (parent != 0) {
             addRename(moved, parent, move, Mutation.RenameMode.REPLACE, status, steps);
+            locations.add(moved, move.from(), move.to());
         }
     }
 

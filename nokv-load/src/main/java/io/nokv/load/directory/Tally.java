@@ -21,6 +21,7 @@ final class Tally {
     private long excluded;
     private long vanished;
     private long failed;
+    private long unmounted;
     private boolean keepsEntries;
     private final List<String> warnings = new ArrayList<>();
 
@@ -75,6 +76,12 @@ final class Tally {
         warn(message);
     }
 
+    /** Reports a missing file system. Deletions go on elsewhere, because no file can be renamed into another file system. */
+    synchronized void unmounted(String message, boolean failsImport) {
+        unmounted += failsImport ? 1 : 0;
+        warn(message);
+    }
+
     /** Returns false after a failure, and warns once that entries are kept for that reason. */
     synchronized boolean confirmDeletion() {
         if (failed > 0 && !keepsEntries) {
@@ -96,12 +103,14 @@ final class Tally {
 
     synchronized ImportReport report(LoadCounters written, long elapsedNanos) {
         if (written.trashed.sum() > 0) {
-            warn("the source is empty, so the entries were moved to the trash; if its file system is not mounted, "
+            warn((entries.get() == 0 ? "the source is empty" : "a mount point has disappeared")
+                    + ", so the entries were moved to the trash; if its file system is not mounted, "
                     + "get them back with nokv trash restore");
         }
         return new ImportReport(entries.get(), directories, files, symlinks, special, links, bytes,
                 written.created.sum(),
-                written.updated.sum(), written.deleted.sum(), written.unchanged.sum(), vanished, failed, excluded,
+                written.updated.sum(), written.deleted.sum(), written.unchanged.sum(), vanished, failed + unmounted,
+                excluded,
                 written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions());
     }
 }

@@ -91,7 +91,7 @@ public final class TreeImport {
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
         try (Posix posix = opener.get(); ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(options, tally, posix);
+            DirectorySource source = new DirectorySource(namespace, options, tally, posix);
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (MovedLabels labels = keepsLabels
                     ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>())

@@ -2,10 +2,10 @@ package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
 import java.util.ArrayDeque;
@@ -33,7 +33,7 @@ final class TreeScan implements AutoCloseable {
     record Found(FileStatus status, PathEntry entry, boolean isEntered,
             @Nullable PosixException failure) implements Item {}
 
-    /** A name whose status cannot be read, or an excluded directory if there is no failure. */
+    /** A name whose status cannot be read, or an excluded one if there is no failure. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Skipped(byte[] path, @Nullable PosixException failure) implements Item {}
 
@@ -79,7 +79,7 @@ final class TreeScan implements AutoCloseable {
         this.own = own;
         this.reads = new ReadAhead<>(threads);
         this.device = device;
-        Part top = list(own, new byte[0], Long.MAX_VALUE);
+        Part top = list(own, new byte[0], device, null, Long.MAX_VALUE);
         if (top.failure != null) {
             throw top.failure;
         }
@@ -113,7 +113,7 @@ final class TreeScan implements AutoCloseable {
     private Found enter(Found directory, ReadAhead<Part>.Read listing) {
         Part first = reads.take(listing, own);
         if (first.rest == null) {
-            first = list(own, directory.entry.path, Long.MAX_VALUE);
+            first = list(own, directory, Long.MAX_VALUE);
         }
         if (first.failure == null) {
             levels.push(new Level(first));
@@ -125,8 +125,16 @@ final class TreeScan implements AutoCloseable {
         return posix.openDirectory(entries.localPath(path), path.length == 0);
     }
 
-    private Part list(Posix posix, byte[] path, long maxNameBytes) {
+    private Part list(Posix posix, Found directory, long maxNameBytes) {
+        return list(posix, directory.entry.path, directory.status.device(),
+                directory.entry.get(EntryField.MOUNT_POINT, 0) == 0 ? null : directory.status, maxNameBytes);
+    }
+
+    private Part list(Posix posix, byte[] path, long ownDevice, @Nullable FileStatus mountPoint, long maxNameBytes) {
         try (Posix.Directory directory = open(posix, path)) {
+            if (mountPoint != null) {
+                directory.requireSame(mountPoint);
+            }
             List<byte[]> names = directory.names(maxNameBytes);
             if (names == null) {
                 return new Part(List.of(), null, null, 0);
@@ -136,41 +144,42 @@ final class TreeScan implements AutoCloseable {
             for (int from = NAMES_PER_READ; from < names.size(); from += NAMES_PER_READ) {
                 List<byte[]> some = List.copyOf(names.subList(from, Math.min(names.size(), from + NAMES_PER_READ)));
                 rest.add(
-                        reads.new Read(TreePaths.join(path, some.getFirst()), false, other -> read(other, path, some)));
+                        reads.new Read(TreePaths.join(path, some.getFirst()), false,
+                                other -> read(other, path, some, ownDevice)));
                 bytes += path.length;
                 for (byte[] name : some) {
                     bytes += Posix.NAME_OVERHEAD_BYTES + name.length;
                 }
             }
             reads.add(rest);
-            Part first = read(directory, path, names.subList(0, Math.min(names.size(), NAMES_PER_READ)));
+            Part first = read(directory, path, names.subList(0, Math.min(names.size(), NAMES_PER_READ)), ownDevice);
             return new Part(first.items, rest, null, first.bytes + bytes);
         } catch (PosixException e) {
             return new Part(List.of(), List.of(), e, ITEM_BYTES);
         }
     }
 
-    private Part read(Posix posix, byte[] path, List<byte[]> names) {
+    private Part read(Posix posix, byte[] path, List<byte[]> names, long parentDevice) {
         try (Posix.Directory directory = open(posix, path)) {
-            return read(directory, path, names);
+            return read(directory, path, names, parentDevice);
         } catch (PosixException e) {
             return new Part(names.stream().map(name -> new Scanned(new Skipped(TreePaths.join(path, name), e), null))
                     .toList(), List.of(), null, (long) names.size() * (ITEM_BYTES + path.length));
         }
     }
 
-    private Part read(Posix.Directory directory, byte[] parent, List<byte[]> names) {
+    private Part read(Posix.Directory directory, byte[] parent, List<byte[]> names, long parentDevice) {
         List<Scanned> items = new ArrayList<>(names.size());
         List<ReadAhead<Part>.Read> listings = new ArrayList<>();
         long bytes = ITEM_BYTES;
         for (byte[] name : names) {
             byte[] path = TreePaths.join(parent, name);
-            Item item = read(directory, path, name);
+            Item item = read(directory, path, name, parentDevice);
             ReadAhead<Part>.Read listing = null;
             if (item instanceof Found found) {
                 bytes += extraBytes(found.entry);
                 if (found.entry.isDirectory() && (!options.oneFileSystem() || found.status.device() == device)) {
-                    listing = reads.new Read(path, true, posix -> list(posix, path, MAX_NAME_BYTES_AHEAD));
+                    listing = reads.new Read(path, true, posix -> list(posix, found, MAX_NAME_BYTES_AHEAD));
                     listings.add(listing);
                 }
             }
@@ -183,12 +192,15 @@ final class TreeScan implements AutoCloseable {
         return new Part(items, List.of(), null, bytes);
     }
 
-    private Item read(Posix.Directory directory, byte[] path, byte[] name) {
+    private Item read(Posix.Directory directory, byte[] path, byte[] name, long parentDevice) {
+        if (options.excludes(path, null)) {
+            return new Skipped(path, null);
+        }
         try {
-            FileStatus status = directory.status(name);
-            return status.type() == FileType.DIRECTORY && options.excluded().contains(FileId.of(status))
+            FileStatus status = directory.status(name, !options.oneFileSystem());
+            return status.type() == FileType.DIRECTORY && options.excludes(path, status)
                     ? new Skipped(path, null)
-                    : new Found(status, entries.entry(path, status, directory, name), false, null);
+                    : new Found(status, entries.entry(path, status, directory, name, parentDevice), false, null);
         } catch (PosixException e) {
             return new Skipped(path, e);
         }

@@ -21,7 +21,10 @@ public final class AdaptedRows implements RowSource {
     private final List<Integer> positions = new ArrayList<>();
     private final Map<Integer, String> meanings = new HashMap<>();
     private final Map<Integer, String> constants = new HashMap<>();
+    private final UnlistedDirectories unlisted = new UnlistedDirectories();
     private long skipped;
+    private long returned;
+    private long announced;
 
     /**
      * Detects the dialect of a source.
@@ -124,10 +127,24 @@ public final class AdaptedRows implements RowSource {
                 dialect.adapter().accept(adapted);
             }
             if (!adapted.isSkipped) {
+                returned++;
                 return new Row(row.line(), adapted.values);
             }
             skipped++;
         }
+    }
+
+    /** Returns the number of rows that the dialect has left out. */
+    public long skippedRows() {
+        return skipped;
+    }
+
+    @Override
+    public InputEnd end() {
+        InputEnd end = source.end();
+        end.unlisted().forEach(row -> new AdaptedRow(row).markUnlisted());
+        return unlisted.end(end.terminator(), end.lastColumn() < 0 ? -1 : positions.get(end.lastColumn()),
+                end.shortfall() != null ? end.shortfall() : InputEnd.shortfall(announced, returned));
     }
 
     private final class AdaptedRow implements Dialect.Fields {
@@ -162,6 +179,16 @@ public final class AdaptedRows implements RowSource {
         @Override
         public void skip() {
             isSkipped = true;
+        }
+
+        @Override
+        public void markUnlisted() {
+            unlisted.add(line + " " + text("key") + text("path"), new Row(line, values));
+        }
+
+        @Override
+        public void announce(long rows) {
+            announced += rows;
         }
     }
 }

@@ -14,6 +14,7 @@ final class DelimitedRows implements RowSource {
             "PreferredBlockSize", "BlocksCount", "FileSize", "NSQUOTA", "DSQUOTA", "Permission", "UserName",
             "GroupName");
 
+    private final TextLines lines;
     private final DelimitedRecords records;
     private final InputFormat format;
     private final byte delimiter;
@@ -26,6 +27,7 @@ final class DelimitedRows implements RowSource {
     private byte[] namedCell = new byte[0];
 
     DelimitedRows(TextLines lines, DelimitedLayout layout, InputOptions options) {
+        this.lines = lines;
         this.delimiter = layout.delimiter();
         long titleLines = 0;
         for (long line = 1; line < layout.headerLine(); line++) {
@@ -137,5 +139,11 @@ final class DelimitedRows implements RowSource {
 
     private static boolean isPadded(byte[] cell) {
         return cell.length > 0 && (Character.isWhitespace(cell[0]) || Character.isWhitespace(cell[cell.length - 1]));
+    }
+
+    @Override
+    public InputEnd end() {
+        return new InputEnd(lines.terminatorState(format == InputFormat.HDFS || format == InputFormat.S3_INVENTORY),
+                columns.size() - 1, null, List.of());
     }
 }

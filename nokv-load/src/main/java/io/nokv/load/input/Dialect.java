@@ -32,6 +32,12 @@ record Dialect(InputFormat format, Set<String> required, Set<String> typical, Ma
         /** Leaves the row out. */
         void skip();
 
+        /** Declares that the row is a directory whose entries the listing omits. */
+        void markUnlisted();
+
+        /** Declares that the listing states a total of this many rows. */
+        void announce(long rows);
+
         /** Returns a value as text, which is empty if there is none. */
         default String text(String column) {
             Object value = get(column);
@@ -101,7 +107,10 @@ record Dialect(InputFormat format, Set<String> required, Set<String> typical, Ma
     private static void mc(Fields row) {
         row.clearIf("etag", "");
         if (row.get("totalobjects") != null) {
+            row.announce(row.get("totalobjects") instanceof Number total ? total.longValue() : 0);
             row.skip();
+        } else if (row.text("type").equals("folder") && row.get("etag") == null) {
+            row.markUnlisted();
         }
     }
 

@@ -149,6 +149,10 @@ final class FindRows implements RowSource {
         for (int i = 1; i < linesPerRecord && (line = lines.next()) != null; i++) {
             record.append(new String(line, ISO_8859_1)).append(terminator);
         }
+        if (terminator == 0 && (line == null || lines.lineEnd().length == 0)) {
+            return Row.malformed(number,
+                    "the listing is truncated: its last record lacks a terminating NUL; list the files again");
+        }
         try {
             return parse(record.toString(), number);
         } catch (BoundedText.Exhausted _) {
@@ -211,5 +215,11 @@ final class FindRows implements RowSource {
         String clock = parts.getOrDefault('T', parts.getOrDefault('H', "00") + ":" + parts.getOrDefault('M', "00")
                 + ":" + parts.getOrDefault('S', "00"));
         return parts.getOrDefault('+', date + "T" + clock) + parts.getOrDefault('z', "");
+    }
+
+    @Override
+    public InputEnd end() {
+        return new InputEnd(lines.terminatorState(true), groups.isEmpty() ? -1 : groups.getLast().column, null,
+                List.of());
     }
 }

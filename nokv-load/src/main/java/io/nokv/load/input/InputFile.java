@@ -6,13 +6,11 @@ import com.github.luben.zstd.ZstdInputStream;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.vfs.VfsFile;
 import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** An open input file. It detects the compression and the format, and provides the matching reader. */
@@ -42,21 +40,12 @@ public final class InputFile implements AutoCloseable {
             compressed = gzip || magic.equals("(\u00B5/\u00FD");
             in = !compressed
                     ? buffered
-                    : new BufferedInputStream(gzip ? gunzip(buffered) : new ZstdInputStream(buffered), BUFFER_SIZE);
+                    : new BufferedInputStream(
+                            gzip ? new GzipInput(buffered, BUFFER_SIZE) : new ZstdInputStream(buffered), BUFFER_SIZE);
             start = peek(in, compressed ? 8 : BUFFER_SIZE);
         } catch (IOException e) {
             throw new InputException(TextLines.describe(e), e);
         }
-    }
-
-    /** The JDK reads a further member of a gzip file only if bytes are available at once, which a pipe does not guarantee. */
-    private static InputStream gunzip(InputStream in) throws IOException {
-        return new GZIPInputStream(new FilterInputStream(in) {
-            @Override
-            public int available() {
-                return 1;
-            }
-        }, BUFFER_SIZE);
     }
 
     private static String peek(InputStream in, int count) throws IOException {

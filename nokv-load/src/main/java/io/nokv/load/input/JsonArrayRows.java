@@ -30,6 +30,9 @@ final class JsonArrayRows implements RowSource {
             "objects", "entries", "data", "results", "value");
     /** The fields by which a response announces another page. */
     private static final List<String> NEXT_PAGE_FIELDS = List.of("NextToken", "NextContinuationToken", "nextPageToken");
+    /** Fields that other services use for that purpose. They are not conclusive, so they only prevent deletions. */
+    private static final List<String> CONTINUATION_FIELDS = List.of("NextMarker", "nextMarker", "NextKeyMarker",
+            "nextLink", "@odata.nextLink", "next_page_token", "nextToken");
     /** The fields of a response of S3 that lists no object. */
     private static final Set<String> EMPTY_RESPONSE_FIELDS = Set.of("RequestCharged", "KeyCount", "Prefix");
     /** The parser reads this much ahead. */
@@ -47,6 +50,8 @@ final class JsonArrayRows implements RowSource {
     /** The normalized name of the open array of rows, which is empty at the top; or null. */
     private @Nullable String array;
     private boolean hasNextPage;
+    private boolean mayHaveNextPage;
+    private final UnlistedDirectories unlisted = new UnlistedDirectories();
 
     JsonArrayRows(TextLines lines, InputOptions options) throws IOException {
         this.options = options;
@@ -133,6 +138,8 @@ final class JsonArrayRows implements RowSource {
             }
             hasNextPage = Objects.equals(fields.get("IsTruncated"), true)
                     || NEXT_PAGE_FIELDS.stream().anyMatch(name -> fields.get(name) != null);
+            mayHaveNextPage = CONTINUATION_FIELDS.stream()
+                    .anyMatch(name -> fields.get(name) instanceof String text && !text.isEmpty());
             boolean isEmptyResponse = !Collections.disjoint(fields.keySet(), EMPTY_RESPONSE_FIELDS);
             return outerHasRows || isEmptyResponse ? null : row(outerLine, fields);
         }
@@ -153,8 +160,11 @@ final class JsonArrayRows implements RowSource {
         }
         long line = line();
         return switch (JsonRows.value(parser)) {
-            case Map<?, ?> prefix when arrayName.equals("commonprefixes") ->
-                row(line, Collections.singletonMap("Key", prefix.get("Prefix")));
+            case Map<?, ?> prefix when arrayName.equals("commonprefixes") -> {
+                Row row = row(line, Collections.singletonMap("Key", prefix.get("Prefix")));
+                unlisted.add(String.valueOf(prefix.get("Prefix")), row);
+                yield row;
+            }
             case Map<?, ?> marker when arrayName.equals("deletemarkers") -> {
                 Map<Object, @Nullable Object> fields = new LinkedHashMap<>(marker);
                 fields.put("IsLatest", false);
@@ -178,5 +188,11 @@ final class JsonArrayRows implements RowSource {
         List<@Nullable Object> values = new ArrayList<>(columns.list().size());
         fields.forEach((name, value) -> columns.set(values, name.toString(), value, line));
         return new Row(line, values);
+    }
+
+    @Override
+    public InputEnd end() {
+        return unlisted.end(InputEnd.Terminator.PRESENT, -1,
+                mayHaveNextPage ? "the listing announces another page" : null);
     }
 }

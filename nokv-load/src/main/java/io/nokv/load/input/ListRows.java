@@ -19,6 +19,8 @@ final class ListRows implements RowSource {
     /** A size before a relative path, or a name such as "1 Intro.mp3". */
     private static final Pattern NUMBERED = Pattern.compile("(0|[1-9]\\d{0,18}) \\S");
 
+    private static final Pattern FIND_ERROR = Pattern.compile("(?s)find: .+: [^/]+");
+
     private final TextLines lines;
     private final InputOptions.Spaces spaces;
 
@@ -64,11 +66,20 @@ final class ListRows implements RowSource {
     @Override
     public @Nullable Row next() {
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
+            if (line.length > 4 && line[4] == ':' && FIND_ERROR.matcher(new String(line, ISO_8859_1)).matches()) {
+                return Row.malformed(lines.number(), Cells.show(line)
+                        + " is an error message of find, so the list is incomplete; if it is a path, put ./ before it");
+            }
             Object path = Cells.unquoted(line, spaces);
             if (path != null) {
                 return new Row(lines.number(), List.of(path));
             }
         }
         return null;
+    }
+
+    @Override
+    public InputEnd end() {
+        return new InputEnd(lines.terminatorState(false), 0, null, List.of());
     }
 }

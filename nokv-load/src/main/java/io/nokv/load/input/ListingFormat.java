@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param ignored a line that describes no file, such as a total
  */
 record ListingFormat(InputFormat format, String command, Pattern entry, Pattern ignored) {
-    private static final String MODE = "(?<mode>[-dlpscbh][-rwxsStT]{9})[+.@]?";
+    private static final String MODE = "(?<mode>[-dlpscbh][-rwxsStT]{9}[+.@]?)";
     private static final String SIZE = "(?:(?<size>\\d+)|(?<rounded>[\\d.,]+[BKkMGTPE])|(?<major>\\d{1,9}), *+(?<minor>\\d{1,9}))";
     private static final String ISO_MINUTES = "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d";
     private static final String ISO_TIME = ISO_MINUTES + "(?::\\d\\d(?:\\.\\d+)?)?";

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +24,9 @@ final class ListingRows implements RowSource {
     private static final Map<Integer, String> HASHES_BY_LENGTH = Map.of(32, "md5", 40, "sha1", 56, "sha224", 64,
             "sha256", 96, "sha384",
             128, "sha512");
+    private static final Pattern COUNT = Pattern.compile(" *(?:Total Objects:|Found) (\\d{1,15}).*");
+    /** The lines without an entry that can end a whole listing. */
+    private static final Pattern FINAL_LINE = Pattern.compile(" *Total Size: .*|\\S+ 0");
     private static final String HARD_LINK = " link to ";
 
     private final TextLines lines;
@@ -38,6 +42,14 @@ final class ListingRows implements RowSource {
     /** The directory whose entries ls -R is listing, as it was printed. */
     private String directory = "";
     private boolean atParagraph = true;
+    private final UnlistedDirectories unlisted = new UnlistedDirectories();
+    private long entries;
+    private long announced;
+    /** The column that the latest entry ends with, or -1 if it is none. */
+    private int lastColumn;
+    /** The latest line if it had no entry, or else null. */
+    private @Nullable String otherLine;
+    private boolean followsHeading;
 
     ListingRows(TextLines lines, ListingFormat layout, InputOptions options) {
         this.lines = lines;
@@ -91,17 +103,23 @@ final class ListingRows implements RowSource {
             boolean startsParagraph = atParagraph;
             atParagraph = Cells.trim(bytes).length == 0;
             Matcher entry = layout.entry().matcher(line);
-            if (entry.matches()) {
+            otherLine = entry.matches() ? null : line;
+            if (followsHeading && (otherLine == null || atParagraph || FINAL_LINE.matcher(line).matches())) {
+                endHeading();
+            }
+            if (otherLine == null) {
+                entries++;
                 values = new ArrayList<>();
                 try {
                     if (read(entry)) {
-                        return new Row(lines.number(), values);
+                        return row(entry);
                     }
                 } catch (InputException e) {
                     return Row.malformed(lines.number(), String.valueOf(e.getMessage()));
                 }
             } else if (format() == InputFormat.LS && line.endsWith(":")) {
                 directory = line.substring(0, line.length() - 1);
+                followsHeading = true;
                 if (!startsParagraph) {
                     throw new InputException("line " + lines.number() + ": expected an empty line before the directory "
                             + Cells.show(bytes)
@@ -112,9 +130,49 @@ final class ListingRows implements RowSource {
                 return Row.malformed(lines.number(), Cells.show(bytes) + " is not an entry in the output of "
                         + layout.command()
                         + "; it may be an error message, a title, or the rest of a name that contains a line break");
+            } else {
+                Matcher count = COUNT.matcher(line);
+                announced += count.matches() ? Long.parseLong(count.group(1)) : 0;
             }
         }
         return null;
+    }
+
+    /** Records that ls has listed the directory of the latest heading. */
+    private void endHeading() {
+        followsHeading = false;
+        unlisted.remove(Objects.equals(options.escaped(), true) ? ListingNames.unescape(directory) : directory);
+    }
+
+    private Row row(Matcher entry) {
+        Row row = new Row(lines.number(), values);
+        String mode = Objects.requireNonNullElse(group(entry, "mode"), "");
+        lastColumn = mode.startsWith("h")
+                ? -1
+                : mode.startsWith("l")
+                        ? columns.list().indexOf("target")
+                        : groups.contains("algorithm") ? columns.list().indexOf("checksum") : 0;
+        boolean isUnlisted = switch (format()) {
+            case LS -> mode.startsWith("d");
+            // Only a listing without -R starts with a count.
+            case HDFS_LS -> mode.startsWith("d") && announced > 0;
+            case AWS_S3_LS -> entry.group("time") == null;
+            case MC_LS -> entry.group("key").endsWith("/") && entry.group("class") == null;
+            default -> false;
+        };
+        if (isUnlisted && row.get(0) instanceof byte[] path) {
+            unlisted.add(new String(path, ISO_8859_1), row);
+        }
+        return row;
+    }
+
+    @Override
+    public InputEnd end() {
+        InputEnd.Terminator terminator = lines.terminatorState(true);
+        boolean isCut = otherLine != null && terminator != InputEnd.Terminator.PRESENT
+                && !FINAL_LINE.matcher(otherLine).matches();
+        return unlisted.end(otherLine == null ? terminator : InputEnd.Terminator.PRESENT, lastColumn,
+                isCut ? "the listing ends inside a line" : InputEnd.shortfall(announced, entries));
     }
 
     private @Nullable String group(Matcher entry, String name) {

@@ -45,6 +45,11 @@ public interface RowSource extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns the signs that the file is incomplete. Call it after the last row. */
+    default InputEnd end() {
+        return InputEnd.COMPLETE;
+    }
+
     /** Releases the reader's resources. The caller closes the stream or file. */
     @Override
     default void close() {}

@@ -146,6 +146,13 @@ final class TextLines {
         return !terminated ? new byte[0] : endedWithCrLf ? new byte[]{'\r', '\n'} : new byte[]{terminator};
     }
 
+    /** Returns the state of the latest line's terminator, given whether the format requires one. */
+    InputEnd.Terminator terminatorState(boolean isRequired) {
+        return terminated || endedWithCrLf
+                ? InputEnd.Terminator.PRESENT
+                : isRequired || terminator == 0 ? InputEnd.Terminator.MISSING : InputEnd.Terminator.OMITTED;
+    }
+
     /** Returns the next line without its terminator and byte order mark, or null at the end of the input. */
     byte @Nullable [] next() {
         number++;

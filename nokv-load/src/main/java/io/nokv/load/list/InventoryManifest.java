@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
  * The manifest of an inventory of S3, GCS or Azure.
  *
  * @param options the options that describe its data files
+ * @param records the number of rows in all data files, or 0 if the manifest does not state it
  */
-record InventoryManifest(InputFormat format, Map<String, String> options, List<DataFile> files) {
+record InventoryManifest(InputFormat format, Map<String, String> options, List<DataFile> files, long records) {
     /**
      * One file of the inventory.
      *
@@ -112,7 +113,8 @@ record InventoryManifest(InputFormat format, Map<String, String> options, List<D
         if (Objects.equals(options.get("header"), "true")) {
             options.remove("columns");
         }
-        return new InventoryManifest(InputFormat.GCS_INVENTORY, options, files);
+        return new InventoryManifest(InputFormat.GCS_INVENTORY, options, files,
+                json.path("records_processed").asLong());
     }
 
     /** Azure writes the manifest when the inventory starts, so its files may be incomplete. */
@@ -126,7 +128,8 @@ record InventoryManifest(InputFormat format, Map<String, String> options, List<D
                 Map.of("base_url", json.path("endpoint").asText().replaceFirst("/$", "")),
                 json.path("files").valueStream()
                         .map(file -> new DataFile(file.path("blob").asText(), "", file.path("size").asLong(-1)))
-                        .toList());
+                        .toList(),
+                0);
     }
 
     private static InventoryManifest ofS3(JsonNode json) {
@@ -146,13 +149,15 @@ record InventoryManifest(InputFormat format, Map<String, String> options, List<D
                 throw new InputException(
                         "file " + (files.size() + 1) + " of the S3 Inventory manifest has no field \"key\"");
             }
-            files.add(new DataFile(file.get("key").textValue(), file.path("MD5checksum").asText(), -1));
+            String md5 = file.path("MD5checksum").asText();
+            files.add(
+                    new DataFile(file.get("key").textValue(), md5, md5.isEmpty() ? file.path("size").asLong(-1) : -1));
         }
         return new InventoryManifest(InputFormat.S3_INVENTORY,
                 csv
                         ? Map.of("columns", json.get("fileSchema").asText(), "delimiter", ",", "header", "false")
                         : Map.of(),
-                files);
+                files, 0);
     }
 
     /** Returns the address of a data file, given the s3:// address of the manifest. */

@@ -18,6 +18,7 @@ public final class ListLoad {
     private final LoadCounters counters;
     private final Consumer<String> notices;
     private boolean isFormatGuessed;
+    private boolean acceptsPartial;
 
     public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
         this.notices = notices;
@@ -32,12 +33,19 @@ public final class ListLoad {
         return this;
     }
 
+    /** Declares whether the list deletes entries even if it looks incomplete. */
+    public ListLoad withPartial(boolean accepted) {
+        acceptsPartial = accepted;
+        return this;
+    }
+
     /**
      * Writes the list. If a mount fails, the mounts before it stay loaded.
      *
      * @param mount receives the entries of a list with one mount; null for the mounts that the list names
      * @param defaultMount the mount of an empty list
      * @param path the directory that corresponds to the top of the list
+     * @throws InputException if the list looks incomplete and would delete entries; its rows may have been loaded
      */
     public void run(PathList list, @Nullable String mount, String defaultMount, byte[] path) {
         List<String> mounts = list.mounts().isEmpty() && options.delete() ? List.of(defaultMount) : list.mounts();
@@ -54,6 +62,15 @@ public final class ListLoad {
         if (effective.delete() && isFormatGuessed && list.size() > 0) {
             mounts.forEach(listed -> requireMatch(list, listed, mount == null ? listed : mount, path));
         }
+        String gap = null;
+        for (String listed : effective.delete() && !acceptsPartial && !list.gaps().isEmpty()
+                ? mounts
+                : List.<String>of()) {
+            String found = new DeletionCheck(list, listed).run(namespace,
+                    TargetDirectory.existing(namespace, mount == null ? listed : mount, path, true), dryRun());
+            gap = gap == null ? found : gap;
+        }
+        effective = gap == null ? effective : effective.withoutDelete();
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
             try {
@@ -72,6 +89,19 @@ public final class ListLoad {
                 throw e;
             }
         }
+        if (gap != null) {
+            throw new InputException(
+                    (options.dryRun() ? "nothing would be deleted" : "the rows were loaded, but nothing was deleted")
+                            + ", because " + gap + DeletionCheck.REMEDY);
+        }
+        if (!list.gaps().unterminated.isEmpty() && counters.trashed.sum() > 0) {
+            notices.accept(
+                    "the last line has no terminator, so the deleted entries were moved to the trash; if the list was truncated, get them back with nokv trash restore");
+        }
+    }
+
+    private LoadOptions dryRun() {
+        return new LoadOptions(true, true, true, options.batch(), options.inFlight());
     }
 
     /** Fails if the list would delete entries although it names no existing entry. It runs a dry run up to the first match. */
@@ -80,7 +110,7 @@ public final class ListLoad {
         PathEntry[] example = new PathEntry[1];
         TargetDirectory target = TargetDirectory.existing(namespace, mount, path, true);
         try (TreeWriter writer = new TreeWriter(namespace, target,
-                new LoadOptions(true, true, true, options.batch(), options.inFlight()), list, trial)) {
+                dryRun(), list, trial)) {
             list.scan(listed, entry -> {
                 example[0] = entry;
                 writer.accept(entry);

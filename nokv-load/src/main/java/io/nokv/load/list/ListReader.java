@@ -3,6 +3,7 @@ package io.nokv.load.list;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.load.input.AdaptedRows;
 import io.nokv.load.input.Cells;
+import io.nokv.load.input.InputEnd;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.input.KnownColumns;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the rows of one or more files into a {@link PathList}. */
 public final class ListReader {
@@ -31,6 +33,7 @@ public final class ListReader {
     private final Runnable onRow;
     private long rows;
     private long obsoleteRows;
+    private long skippedRows;
     private long truncatedAt;
 
     /**
@@ -73,6 +76,8 @@ public final class ListReader {
         AdaptedRows source = new AdaptedRows(file, sample(file), options, partitions);
         List<Row> sample = sample(source);
         if (sample.isEmpty()) {
+            skippedRows += source.skippedRows();
+            addShortfall(file.end().shortfall());
             return;
         }
         if (options.format() == InputFormat.AUTO) {
@@ -84,14 +89,18 @@ public final class ListReader {
                 + (source.format() == InputFormat.PARQUET ? "row " : "line ");
         int index = list.addSource(label);
         long lastLine = 0;
+        PathEntry last = null;
         Iterator<Row> sampled = sample.iterator();
         for (Row row = sampled.next(); row != null; row = sampled.hasNext() ? sampled.next() : source.next()) {
             lastLine = row.line();
             rows++;
             onRow.run();
-            add(row, parser, index, label, options);
+            last = add(row, parser, index, label, options);
         }
         truncatedAt = parser.expectsMore ? lastLine : truncatedAt;
+        skippedRows += source.skippedRows();
+        list.gaps().hasLinkCounts |= source.format() == InputFormat.FIND;
+        addGaps(source.end(), mapping, parser, last, label + lastLine);
         source.notices().forEach(list::addNotice);
         declareColumns(mapping);
         if (parser.assumedOctal()) {
@@ -101,6 +110,39 @@ public final class ListReader {
             list.addNotice(
                     "times without a zone are read as UTC; " + options.name("time_zone") + " selects another zone");
         }
+    }
+
+    /** Records the signs that a file is incomplete. {@code last} is the entry of its last row, or null if that row has none. */
+    private void addGaps(InputEnd end, ColumnMapping mapping, EntryParser parser, @Nullable PathEntry last,
+            String place) {
+        addShortfall(end.shortfall());
+        boolean needsProof = end.terminator() == InputEnd.Terminator.MISSING;
+        if (end.terminator() != InputEnd.Terminator.PRESENT && last != null) {
+            list.gaps().unterminated.add(new UnterminatedRow(parser.mount == null ? defaultMount : parser.mount, last,
+                    end.lastColumn() < 0 ? null : mapping.columns().get(end.lastColumn()), needsProof));
+            if (needsProof) {
+                list.addNotice(place + " has no terminator; check that the listing is not truncated");
+            }
+        } else if (needsProof || (end.terminator() == InputEnd.Terminator.OMITTED && !parser.obsolete)) {
+            addShortfall(place + " has no terminator and was not loaded, so the list may be truncated");
+        }
+        for (Row row : end.unlisted()) {
+            try {
+                list.gaps().addUnlisted(parser.parse(row));
+            } catch (InvalidValue _) {
+                // The row was rejected when it was read.
+            }
+        }
+    }
+
+    /** Records evidence that the input lacks rows, unless it is null. */
+    void addShortfall(@Nullable String evidence) {
+        list.gaps().addShortfall(evidence);
+    }
+
+    /** Returns the number of rows in the files so far, including those that describe no current object. */
+    long records() {
+        return rows + skippedRows;
     }
 
     void reportFormat(InputFormat detected) {
@@ -123,20 +165,22 @@ public final class ListReader {
         return sample;
     }
 
-    private void add(Row row, EntryParser parser, int source, String label, InputOptions options) {
+    /** Returns the entry of the row, or null if the row is rejected or obsolete. */
+    private @Nullable PathEntry add(Row row, EntryParser parser, int source, String label, InputOptions options) {
         if (row.error() != null) {
             list.reject(new Rejection(Rejection.Kind.MALFORMED, label + row.line(), "", row.error()));
-            return;
+            return null;
         }
         try {
             PathEntry entry = parser.parse(row);
             if (parser.obsolete) {
                 obsoleteRows++;
-                return;
+                return null;
             }
             entry.source = source;
             entry.line = row.line();
             list.add(parser.mount == null ? defaultMount : parser.mount, entry);
+            return entry;
         } catch (InvalidValue e) {
             Column column = parser.column;
             String place = label + row.line() + (column == null ? "" : ", column \"" + column.name() + "\"");
@@ -146,6 +190,7 @@ public final class ListReader {
                     : "";
             String path = parser.path == null ? "" : NameEscapes.escape(Cells.bytes(parser.path));
             list.reject(new Rejection(e.kind, place, path, e.getMessage() + hint));
+            return null;
         }
     }
 

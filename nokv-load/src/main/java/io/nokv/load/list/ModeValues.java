@@ -99,6 +99,9 @@ final class ModeValues {
         if (value instanceof Number) {
             return parse(value, text, alwaysOctal, entry);
         }
+        if (text.endsWith("+")) {
+            entry.set(EntryField.UNKNOWN_ACL, 1);
+        }
         Parsed parsed = latest;
         if (parsed == null || parsed.alwaysOctal != alwaysOctal || !parsed.text.equals(text)) {
             FileType type = parse(value, text, alwaysOctal, entry);

@@ -35,6 +35,7 @@ public final class PathList implements TreeSource, AutoCloseable {
     private final List<String> sources = new ArrayList<>();
     private final Set<XattrName> attributeColumns = new HashSet<>();
     private final Set<String> notices = new LinkedHashSet<>();
+    private final ListGaps gaps = new ListGaps();
     private boolean hasAllXattrs;
     private boolean hasUnreadRows;
     private boolean hasRejectedRows;
@@ -92,9 +93,11 @@ public final class PathList implements TreeSource, AutoCloseable {
         links.finish();
         TreeCursor checked = new TreeCursor(byPath.cursor(), this::place, this::reject);
         size = 0;
-        while (checked.next() != null) {
+        for (PathEntry entry = checked.next(); entry != null; entry = checked.next()) {
+            gaps.visit(entry);
             size++;
         }
+        gaps.finish();
         if (checked.repeatedRows > 0) {
             notices.add("skipped rows that repeat an earlier row: " + checked.repeatedRows);
         }
@@ -171,9 +174,14 @@ public final class PathList implements TreeSource, AutoCloseable {
         }
     }
 
+    /** A list without a final line break may have been cut at a point that leaves no evidence, so its deletions can be undone. */
     @Override
     public Deletion deletion() {
-        return Deletion.TRASH_DIRECTORIES;
+        return gaps.unterminated.isEmpty() ? Deletion.TRASH_DIRECTORIES : Deletion.TRASH_ALL;
+    }
+
+    ListGaps gaps() {
+        return gaps;
     }
 
     void setHasAllXattrs() {

@@ -16,6 +16,11 @@ public record FileStatus(FileType type, int mode, int uid, int gid, long linkCou
         long rdev, long atimeNs, long mtimeNs, long ctimeNs, long allocatedBytes, long birthNs, boolean isMountRoot) {
     private static final int TYPE_MASK = 0170000;
 
+    /** Returns whether a file system is mounted on this directory. A bind mount can have the device of its parent. */
+    public boolean isMountPoint(long parentDevice) {
+        return device != parentDevice || isMountRoot;
+    }
+
     /** Null for a type of file that POSIX does not have. */
     static FileType typeOf(int mode) {
         return switch (mode & TYPE_MASK) {

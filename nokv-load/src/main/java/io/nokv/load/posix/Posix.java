@@ -32,6 +32,7 @@ public final class Posix implements AutoCloseable {
     private static final int O_RDONLY = 0;
     private static final int O_CLOEXEC = 02000000;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
+    private static final int AT_NO_AUTOMOUNT = 0x800;
     private static final int STATX_BASIC_STATS = 0x7FF;
     private static final int STATX_BLOCKS = 0x400;
     private static final int STATX_BTIME = 0x800;
@@ -190,12 +191,31 @@ public final class Posix implements AutoCloseable {
 
         /** Of an entry of this directory; a symlink is not followed. */
         public FileStatus status(byte[] entry) {
-            return Posix.this.status(descriptor, name, entry, AT_SYMLINK_NOFOLLOW);
+            return status(entry, true);
+        }
+
+        /** Returns the status of an entry. If it is the trigger of an automounter, {@code automounts} decides whether its file system is mounted first. */
+        public FileStatus status(byte[] entry, boolean automounts) {
+            return Posix.this.status(descriptor, name, entry, AT_SYMLINK_NOFOLLOW | (automounts ? 0 : AT_NO_AUTOMOUNT));
         }
 
         /** Of this directory itself. */
         public FileStatus status() {
             return Posix.this.status(descriptor, name, new byte[]{'.'}, AT_SYMLINK_NOFOLLOW);
+        }
+
+        /** Returns the device of the parent directory. */
+        public long parentDevice() {
+            return status(new byte[]{'.', '.'}).device();
+        }
+
+        /** Fails with ESTALE unless this is still the directory that had the given status. */
+        public void requireSame(FileStatus earlier) {
+            FileStatus now = status();
+            if (now.device() != earlier.device() || now.inode() != earlier.inode()) {
+                throw new PosixException("open", NameEscapes.escape(name), PosixException.ESTALE,
+                        "the directory was unmounted or replaced during the scan");
+            }
         }
 
         /** Returns the absolute path of this directory, without symlinks. */
@@ -220,23 +240,37 @@ public final class Posix implements AutoCloseable {
             }
         }
 
-        /** The extended attributes of an entry, or of this directory for "."; none where the file system has no such thing. */
-        public List<Xattr> xattrs(byte[] entry) {
+        private void prepareXattrs(byte[] entry) {
             put(joined(("/proc/self/fd/" + descriptor).getBytes(StandardCharsets.US_ASCII), entry));
             if (xattrNames == null) {
                 xattrNames = arena.allocate(XATTR_BYTES);
                 xattrValue = arena.allocate(XATTR_BYTES);
                 xattrName = arena.allocate(XattrName.MAX_BYTES + 1);
             }
+        }
+
+        /** Returns one extended attribute of an entry, or null if it has none of that name. */
+        public @Nullable Xattr findXattr(byte[] entry, XattrName wanted) {
+            prepareXattrs(entry);
+            // The kernel allocates and clears a buffer of the given size, so the common case only queries the length.
+            long length = xattr("lgetxattr", entry, wanted.bytes(), 0) < 0
+                    ? -1
+                    : xattr("lgetxattr", entry, wanted.bytes(), XATTR_BYTES);
+            return length < 0 ? null : new Xattr(wanted, xattrValue.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+        }
+
+        /** The extended attributes of an entry, or of this directory for "."; none where the file system has no such thing. */
+        public List<Xattr> xattrs(byte[] entry) {
+            prepareXattrs(entry);
             List<Xattr> found = new ArrayList<>();
-            long listed = xattr("llistxattr", entry, null);
+            long listed = xattr("llistxattr", entry, null, XATTR_BYTES);
             for (int at = 0, end; at < listed; at = end + 1) {
                 end = at;
                 while (xattrNames.get(ValueLayout.JAVA_BYTE, end) != 0) {
                     end++;
                 }
                 byte[] name = xattrNames.asSlice(at, end - at).toArray(ValueLayout.JAVA_BYTE);
-                long length = xattr("lgetxattr", entry, name);
+                long length = xattr("lgetxattr", entry, name, XATTR_BYTES);
                 if (length >= 0) {
                     found.add(new Xattr(XattrName.of(name),
                             xattrValue.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE)));
@@ -250,16 +284,16 @@ public final class Posix implements AutoCloseable {
          *
          * @param name null for the list
          */
-        private long xattr(String call, byte[] entry, byte[] name) {
+        private long xattr(String call, byte[] entry, byte[] name, long capacity) {
             long length;
             try {
                 if (name == null) {
-                    length = (long) LibC.LLISTXATTR.invokeExact(callState, path, xattrNames, (long) XATTR_BYTES);
+                    length = (long) LibC.LLISTXATTR.invokeExact(callState, path, xattrNames, capacity);
                 } else {
                     MemorySegment.copy(name, 0, xattrName, ValueLayout.JAVA_BYTE, 0, name.length);
                     xattrName.set(ValueLayout.JAVA_BYTE, name.length, (byte) 0);
                     length = (long) LibC.LGETXATTR.invokeExact(callState, path, xattrName, xattrValue,
-                            (long) XATTR_BYTES);
+                            capacity);
                 }
             } catch (Throwable e) {
                 throw rethrow(e);

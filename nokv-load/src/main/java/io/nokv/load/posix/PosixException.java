@@ -22,6 +22,8 @@ public final class PosixException extends RuntimeException {
     public static final int ENODATA = 61;
     /** The file system has no extended attributes. */
     public static final int ENOTSUP = 95;
+    /** Stale file handle. */
+    public static final int ESTALE = 116;
 
     private final int errno;
 

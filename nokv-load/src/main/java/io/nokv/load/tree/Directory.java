@@ -42,6 +42,8 @@ final class Directory {
     /** The path of a file in the namespace that is where this directory or an ancestor should be, or null. */
     @Nullable
     String blockedBy;
+    /** Whether the directory or an ancestor {@linkplain TreeSource#isUnmounted is unmounted}, so that nothing is written below it. */
+    boolean isSkipped;
     /** Whether the writer changed an entry of the directory, and with it the directory's times. */
     volatile boolean changed;
     /** The number of entries that the source has passed for it. */
@@ -76,6 +78,16 @@ final class Directory {
     /** Returns whether the stored entries that the source lacks are deleted. */
     boolean isPruned(LoadOptions options) {
         return options.delete() && (entry == null || !entry.isPartial);
+    }
+
+    /** Drops the entry if it describes an uncovered mount point instead of the stored directory. */
+    void checkMount(WriteContext context) {
+        boolean hasSameParent = parent != null && parent.entry != null && parent.stored != null
+                && !parent.entry.hasOtherIdentityThan(parent.stored);
+        if (entry != null && stored != null && context.source().isUnmounted(entry, stored, hasSameParent)) {
+            entry = null;
+            isSkipped = context.options().delete();
+        }
     }
 
     boolean hasPending() {

@@ -57,7 +57,7 @@ final class DirectoryWrites {
         }
         EntryPlanner planner = context.newPlanner();
         for (Directory directory : directories) {
-            if (directory.stored == null && directory.blockedBy == null) {
+            if (directory.stored == null && directory.blockedBy == null && !directory.isSkipped) {
                 create(directory, replaced.get(directory), planner);
             } else if (directory.blockedBy != null && directory.entry != null) {
                 context.source().conflict(directory.entry, FileWrites.blocked(directory.entry, directory.blockedBy));
@@ -103,6 +103,8 @@ final class DirectoryWrites {
             Entry stored = found.get(i);
             child.blockedBy = parent.blockedBy;
             child.empty = stored == null || !stored.attributes().isDirectory();
+            child.isSkipped = parent.isSkipped;
+            child.entry = child.isSkipped ? null : child.entry;
             if (stored == null) {
                 continue;
             }
@@ -112,6 +114,7 @@ final class DirectoryWrites {
             if (stored.attributes().isDirectory()) {
                 child.inode = stored.inode();
                 child.stored = stored.attributes();
+                child.checkMount(context);
 
             } else if (context.options().delete() || context.source().replacesFilesByDirectories()) {
                 replaced.put(child, stored);
@@ -133,6 +136,7 @@ final class DirectoryWrites {
             }
         }
         planner.createDirectory(directory, directory.entry);
+        planner.protect(directory);
         planner.batch.endEntry();
         context.counters().created.increment();
     }
@@ -143,7 +147,7 @@ final class DirectoryWrites {
         EntryPlanner planner = context.newPlanner();
         Map<Long, List<Xattr>> xattrs = context.readXattrs(directories.stream()
                 .filter(directory -> directory.stored != null && directory.entry != null
-                        && (context.comparesXattrs(directory.entry)
+                        && (context.comparesXattrs(directory.entry, directory.stored)
                                 || context.isOtherFile(directory.entry, directory.stored)))
                 .map(directory -> directory.inode).toList());
         for (Directory directory : directories) {

@@ -20,5 +20,9 @@ public enum EntryField {
     ALLOCATED_BYTES,
     /** The inode number in the file system, which is stored. With {@link #SOURCE_BIRTH}, it identifies the file after a move. */
     SOURCE_INODE,
-    SOURCE_BIRTH
+    SOURCE_BIRTH,
+    /** 1 if a file system is mounted on the directory, and 0 if none is. */
+    MOUNT_POINT,
+    /** 1 if the file has an access ACL whose entries the source does not give. */
+    UNKNOWN_ACL
 }

@@ -2,6 +2,7 @@ package io.nokv.load.tree;
 
 import static java.util.Objects.requireNonNull;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -47,6 +48,16 @@ final class EntryPlanner {
      */
     void createDirectory(Directory directory, @Nullable PathEntry cause) {
         batch.create(directory, creationOf(directory), cause);
+    }
+
+    /** Sets the access ACL of a new directory at once, because its mode alone may show its entries to more users. */
+    void protect(Directory directory) {
+        for (Xattr xattr : directory.entry == null ? List.<Xattr>of() : directory.entry.xattrs) {
+            if (xattr.name().equals(PosixAcl.ACCESS)) {
+                batch.add(new Mutation.SetXattr(mount, directory.inode, xattr.name(), xattr.value(),
+                        Mutation.XattrMode.ANY), directory.entry);
+            }
+        }
     }
 
     /** Returns the step that creates a directory, and notes that its parent changes. */
@@ -143,17 +154,22 @@ final class EntryPlanner {
 
     /** Writes the extended attributes that differ from the stored ones, and returns whether any did. */
     boolean writeXattrs(long inode, PathEntry entry, List<Xattr> stored) {
+        if (stored.isEmpty() && entry.xattrs.isEmpty()) {
+            return false;
+        }
         boolean changed = false;
-        List<Xattr> labels = entry.listsXattrs ? ImportedXattrs.labels(stored) : stored;
+        List<Xattr> wanted = EntryAcls.xattrsOver(entry, stored);
+        boolean isListed = entry.listsXattrs || entry.hasOnlyAcl;
+        List<Xattr> labels = isListed ? ImportedXattrs.labels(stored) : stored;
         for (Xattr old : stored) {
-            if ((entry.hasAllXattrs || (entry.listsXattrs && !labels.contains(old))
+            if ((entry.hasAllXattrs || (isListed && !labels.contains(old) && !ImportedXattrs.isLog(old))
                     || source.managedXattrs().contains(old.name()))
-                    && entry.xattrs.stream().noneMatch(kept -> kept.name().equals(old.name()))) {
+                    && wanted.stream().noneMatch(kept -> kept.name().equals(old.name()))) {
                 batch.add(new Mutation.RemoveXattr(mount, inode, old.name()), entry);
                 changed = true;
             }
         }
-        for (Xattr xattr : entry.xattrs) {
+        for (Xattr xattr : wanted) {
             if (!stored.contains(xattr)) {
                 batch.add(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY),
                         entry);

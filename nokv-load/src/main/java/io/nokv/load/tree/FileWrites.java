@@ -51,7 +51,7 @@ final class FileWrites implements Runnable {
         }
         removal.flush();
         Map<Long, List<Xattr>> xattrs = context.readXattrs(matches.stream()
-                .filter(match -> context.comparesXattrs(match.entry)
+                .filter(match -> context.comparesXattrs(match.entry, match.stored.attributes())
                         || context.isOtherFile(match.entry, match.stored.attributes()))
                 .map(match -> match.stored.inode()).toList());
         contents.expect(matches.stream().filter(this::needsContent).map(Match::stored).toList());

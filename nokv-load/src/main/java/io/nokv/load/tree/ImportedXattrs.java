@@ -38,7 +38,11 @@ public final class ImportedXattrs {
         List<String> imported = stored.stream().filter(xattr -> xattr.name().equals(LIST))
                 .flatMap(list -> List.of(new String(list.value(), UTF_8).split("\n", -1)).stream()).toList();
         return stored.stream().filter(xattr -> !xattr.name().equals(LIST) && !imported.contains(line(xattr.name()))
-                && !xattr.name().escaped().startsWith(LOG_PREFIX))
+                && !isLog(xattr))
                 .toList();
+    }
+
+    static boolean isLog(Xattr xattr) {
+        return xattr.name().escaped().startsWith(LOG_PREFIX);
     }
 }

@@ -43,6 +43,8 @@ public final class PathEntry {
     public boolean hasAllXattrs;
     /** Whether {@link #xattrs} has its {@linkplain ImportedXattrs list}, so that the writer removes the attributes that are no longer listed. */
     public boolean listsXattrs;
+    /** Whether {@link #xattrs} has the access ACL of the file, if there is one, and says nothing about other attributes. */
+    public boolean hasOnlyAcl;
     /** Whether the source omits entries of this directory, so that the writer deletes none of its stored entries. */
     public boolean isPartial;
     /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
@@ -92,6 +94,9 @@ public final class PathEntry {
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             set(EntryField.ALLOCATED_BYTES, facts.allocatedBytes());
         }
+        if (facts.isMountPoint()) {
+            set(EntryField.MOUNT_POINT, 1);
+        }
         if (facts.inode() != 0) {
             set(EntryField.SOURCE_INODE, facts.inode());
             set(EntryField.SOURCE_BIRTH, facts.birthNs());
@@ -136,14 +141,17 @@ public final class PathEntry {
         return new SourceFacts(get(EntryField.ALLOCATED_BYTES, old.allocatedBytes()),
                 ownerName.isEmpty() ? old.ownerName() : ownerName, groupName.isEmpty() ? old.groupName() : groupName,
                 get(EntryField.SOURCE_INODE, old.inode()),
-                get(EntryField.SOURCE_BIRTH, has(EntryField.SOURCE_INODE) ? 0 : old.birthNs()));
+                get(EntryField.SOURCE_BIRTH, has(EntryField.SOURCE_INODE) ? 0 : old.birthNs()),
+                get(EntryField.MOUNT_POINT, old.isMountPoint() ? 1 : 0) != 0);
     }
 
     /** Returns whether the entry gives all of these facts. */
     boolean hasFacts(SourceFacts facts) {
         return get(EntryField.ALLOCATED_BYTES, SourceFacts.UNKNOWN) == facts.allocatedBytes()
                 && get(EntryField.SOURCE_INODE, 0) == facts.inode()
-                && get(EntryField.SOURCE_BIRTH, 0) == facts.birthNs() && ownerName.equals(facts.ownerName())
+                && get(EntryField.SOURCE_BIRTH, 0) == facts.birthNs()
+                && (get(EntryField.MOUNT_POINT, 0) != 0) == facts.isMountPoint()
+                && ownerName.equals(facts.ownerName())
                 && groupName.equals(facts.groupName());
     }
 
@@ -155,7 +163,7 @@ public final class PathEntry {
     }
 
     /** Returns whether the entry has another inode number or birth time than the stored one. */
-    boolean hasOtherIdentityThan(Attributes stored) {
+    public boolean hasOtherIdentityThan(Attributes stored) {
         SourceFacts known = stored.facts();
         long birthNs = get(EntryField.SOURCE_BIRTH, 0);
         return known.inode() != 0 && (get(EntryField.SOURCE_INODE, known.inode()) != known.inode()

@@ -123,7 +123,10 @@ final class Removal {
         List<Entry> directories = new ArrayList<>();
         for (Entry entry : entries) {
             if (entry.attributes().isDirectory()) {
-                directories.add(entry);
+                // An automounter removes the mount point of a file system that still has its files.
+                if (!entry.attributes().facts().isMountPoint() || !moveToTrash(entry)) {
+                    directories.add(entry);
+                }
             } else {
                 context.shared().unlinked(entry.attributes());
                 add(new Mutation.Unlink(context.mount(), entry.parent(), entry.name()));

@@ -107,6 +107,11 @@ public final class TreeEdits {
         return context.readXattrs(List.of(inode)).getOrDefault(inode, List.of());
     }
 
+    /** Returns a reader of the latest contents of files. */
+    public FileContents contents() {
+        return new FileContents(context.namespace(), mount(), 0);
+    }
+
     /** Returns the labels by inode. */
     public Map<Long, List<Xattr>> labelsOf(List<Long> inodes) {
         Map<Long, List<Xattr>> labels = context.readXattrs(inodes);

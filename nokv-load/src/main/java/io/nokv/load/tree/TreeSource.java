@@ -1,5 +1,6 @@
 package io.nokv.load.tree;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -86,6 +87,16 @@ public interface TreeSource {
 
     /** Returns whether {@link #adjustContent} must also see the files of which only the mtime has changed. */
     default boolean pinsMtimes() {
+        return false;
+    }
+
+    /**
+     * Returns whether a stored directory stands for a file system that is no longer mounted there. The writer then keeps its attributes. With
+     * {@link LoadOptions#delete}, it changes nothing below it either. The thread that passes the entries calls this method.
+     *
+     * @param hasSameParent whether the stored parent has the identity of the parent in the source
+     */
+    default boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
         return false;
     }
 

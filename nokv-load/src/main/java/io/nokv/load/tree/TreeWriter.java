@@ -76,6 +76,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         context.counters().invalidAcls.add(EntryAcls.correct(entry));
         if (entry.path.length == 0) {
             top.entry = entry;
+            top.checkMount(context);
             return;
         }
         openParentOf(entry.path);
@@ -167,6 +168,8 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         for (int from = 0; from < window.opened.size(); from += Namespace.MAX_PAGE) {
             directories.resolve(window.opened.subList(from, Math.min(window.opened.size(), from + Namespace.MAX_PAGE)));
         }
+        window.segments.removeIf(segment -> segment.directory().isSkipped);
+        window.links.removeIf(link -> link.directory().isSkipped);
         List<Segment> task = new ArrayList<>();
         int weight = 0;
         for (Segment segment : window.segments) {

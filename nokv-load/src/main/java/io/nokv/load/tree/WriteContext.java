@@ -82,7 +82,11 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
                         target -> target.contents().adoptBlobs(mount, blobs, Uploads.MAX_LEASE_MILLIS)));
     }
 
-    boolean comparesXattrs(PathEntry entry) {
+    /** Returns whether the stored extended attributes are needed. Removing an ACL changes the ctime, but a follower's rename may have stored that. */
+    boolean comparesXattrs(PathEntry entry, Attributes stored) {
+        if (entry.hasOnlyAcl && (source.isSparse() || entry.get(EntryField.CTIME, 0) != stored.ctimeNs())) {
+            return true;
+        }
         return !entry.xattrs.isEmpty() || entry.hasAllXattrs || entry.listsXattrs || !source.managedXattrs().isEmpty();
     }
 

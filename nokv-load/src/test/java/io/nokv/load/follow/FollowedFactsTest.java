@@ -233,6 +233,20 @@ class FollowedFactsTest {
     }
 
     @Test
+    void anUnmountDuringAnImportDeletesNothing() {
+        tree.shell("mkdir bound ../data; touch later ../data/file");
+        assumeTrue(tree.run("mount --bind ../data bound") == 0, "this user may not mount");
+        try {
+            tree.runImport();
+            tree.beforeStatusOf("later", () -> tree.shell("umount -l bound"));
+            assertEquals(1, tree.runImport().failed());
+            assertTrue(tree.items().containsKey("bound/file"));
+        } finally {
+            tree.run("umount -l bound");
+        }
+    }
+
+    @Test
     void theSourceSaysWhenAFileSystemDoesNotMaintainAccessTimes() {
         assumeTrue(tree.run("mount -t tmpfs -o relatime tmpfs .") == 0, "this user may not mount");
         try {

@@ -60,6 +60,10 @@ final class FollowedTree implements AutoCloseable {
     volatile Runnable beforeEachStatus = () -> {};
     /** The number of transactions that imports and followers may still commit. Once it is negative, they are interrupted. */
     final AtomicLong remainingTransactions = new AtomicLong(Long.MAX_VALUE);
+    boolean storesLocations;
+    /** Runs after each transaction of an import or a follower. */
+    volatile Runnable afterEachTransaction = () -> {};
+
     private final Path output;
     private final Map<String, Runnable> beforeStatus = new ConcurrentHashMap<>();
     private Follower follower;
@@ -73,7 +77,7 @@ final class FollowedTree implements AutoCloseable {
 
     private ImportOptions options() {
         return new ImportOptions(top.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, Set.of(), 50, 2, true,
-                false, false, false);
+                false, false, storesLocations);
     }
 
     ImportReport runImport() {
@@ -99,7 +103,11 @@ final class FollowedTree implements AutoCloseable {
                         throw new CancellationException();
                     }
                     try {
-                        return method.invoke(namespace, arguments);
+                        Object result = method.invoke(namespace, arguments);
+                        if (method.getName().equals("transact")) {
+                            afterEachTransaction.run();
+                        }
+                        return result;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

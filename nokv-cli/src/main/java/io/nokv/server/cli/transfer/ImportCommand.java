@@ -4,7 +4,6 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.load.directory.ImportOptions;
-import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.TreeImport;
 import io.nokv.load.posix.Posix;
@@ -19,12 +18,7 @@ import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.sqlline.ControlCharacters;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,11 +56,11 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = {"-x", "--one-file-system"}, description = "Skips entries on other file systems.")
     private boolean oneFileSystem;
 
-    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips this directory of the source. Can be repeated.")
-    private List<String> excluded = List.of();
+    @Mixin
+    private SubtreeArguments subtrees;
 
     @Option(names = {"-X",
-            "--xattrs"}, description = "Also imports extended attributes, including POSIX ACLs, and deletes those that are not "
+            "--xattrs"}, description = "Also imports extended attributes, including default ACLs, and deletes those that are not "
                     + "in the source.")
     private boolean xattrs;
 
@@ -130,9 +124,12 @@ public final class ImportCommand implements Callable<Integer> {
                             ? System.getProperty("user.dir") + "/" + source
                             : source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
-                    leftOut(embedded ? where.dataDirectory() : null), limits.batch(), limits.inFlight(),
+                    subtrees.exclusions(source, embedded ? where.dataDirectory() : null,
+                            warning -> StatusLine.print(terminal, warning)),
+                    limits.batch(), limits.inFlight(),
                     limits.delete(), dryRun, xattrs, locations,
-                    Objects.requireNonNullElse(scanThreads, ImportOptions.DEFAULT_SCAN_THREADS));
+                    Objects.requireNonNullElse(scanThreads, ImportOptions.DEFAULT_SCAN_THREADS),
+                    subtrees.forgottenMounts(source));
             if (follow.follow) {
                 return new FollowRun(terminal, follow, write, open.namespace(), options.mount(), path)
                         .ofDirectory(options, source);
@@ -157,9 +154,9 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private int importBucket() {
-        if (oneFileSystem || xattrs || !excluded.isEmpty()) {
+        if (oneFileSystem || xattrs || subtrees.given()) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "-x, -X and --exclude can be used only with a directory, not with a bucket");
+                    "--forget-mount, --exclude-pattern, -x, -X and --exclude can be used only with a directory, not with a bucket");
         }
         S3Address bucket = S3Address.parse(source);
         try (OpenNamespace open = where.openForImport(write.dryRun); S3Arguments _ = s3) {
@@ -193,16 +190,4 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private Set<FileId> leftOut(Path dataDirectory) {
-        Set<FileId> ids = new HashSet<>();
-        try (Posix posix = Posix.open()) {
-            for (String directory : excluded) {
-                ids.add(FileId.of(posix.status(NativePath.bytes(directory), true)));
-            }
-            if (dataDirectory != null && Files.exists(dataDirectory)) {
-                ids.add(FileId.of(posix.status(NativePath.bytes(dataDirectory.toString()), true)));
-            }
-        }
-        return ids;
-    }
 }

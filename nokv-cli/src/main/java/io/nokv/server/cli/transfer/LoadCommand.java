@@ -59,7 +59,8 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--sync", description = "Allows a target that is not empty, and updates the entries that differ from the list.")
     private boolean sync;
 
-    @Option(names = "--partial", description = "Accepts an empty file, or an export that lacks its last line, such as a filtered export.")
+    @Option(names = "--partial", description = "Accepts an empty file, or an export that lacks its last line, such as a filtered export. With --delete, "
+            + "also deletes if the list looks incomplete.")
     private boolean partial;
 
     @Option(names = "--adopt-blobs", description = "Makes the mount the owner of the blobs that an export's extents refer to. Their former mount "
@@ -143,7 +144,8 @@ public final class LoadCommand implements Callable<Integer> {
         total = list.size();
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
-                    .withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list, mount,
+                    .withPartial(partial).withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
+                            mount,
                             where.config().mount(), directory);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.BLOB_NOT_FOUND && !adoptBlobs) {

@@ -208,8 +208,12 @@ public final class MountChanges {
         return body.withCtime(present(body.ctimeNs()));
     }
 
-    /** Returns the facts, or none while a node of an earlier release could not read them. */
+    /** Returns those of the facts that every node can read. */
     SourceFacts storable(SourceFacts facts) {
+        if (facts.isMountPoint() && changes.shared.runner.pendingUpgrade(6) != null) {
+            return storable(new SourceFacts(facts.allocatedBytes(), facts.ownerName(), facts.groupName(), facts.inode(),
+                    facts.birthNs()));
+        }
         return facts.isEmpty() || changes.shared.runner.pendingUpgrade(5) == null ? facts : SourceFacts.NONE;
     }
 

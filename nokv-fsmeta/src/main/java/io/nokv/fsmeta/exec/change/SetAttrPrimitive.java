@@ -41,13 +41,13 @@ final class SetAttrPrimitive {
             case InodeRecord.Located at -> {
                 Found dentry = m.reads.requireDentry(at.parent(), at.name());
                 InodeBody before = ((DentryRecord.Embedded) dentry.record()).body();
-                InodeBody after = refreshed(s, before, dentry.version());
+                InodeBody after = refreshed(m, s, before, dentry.version());
                 m.changes.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                         new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
                 effects.reallocate(at.parent(), before, after);
             }
             case InodeRecord.Whole whole -> {
-                InodeBody after = refreshed(s, whole.body(), found.version());
+                InodeBody after = refreshed(m, s, whole.body(), found.version());
                 m.changes.txn.put(Keys.inode(m.mount, s.inode()),
                         new InodeRecord.Whole(after, whole.links(), whole.home()).encode());
                 effects.reallocate(whole.home(), whole.body(), after);
@@ -57,8 +57,9 @@ final class SetAttrPrimitive {
         return new MutationResult(0, m.reads.entryOf(s.inode()), null, false);
     }
 
-    private static InodeBody refreshed(Mutation.SetAttr s, InodeBody b, long rowVersion) {
-        return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(), s.facts() == null ? b.facts() : s.facts(),
+    private static InodeBody refreshed(MountChanges m, Mutation.SetAttr s, InodeBody b, long rowVersion) {
+        return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(),
+                s.facts() == null ? b.facts() : m.storable(s.facts()),
                 b.version(rowVersion));
     }
 

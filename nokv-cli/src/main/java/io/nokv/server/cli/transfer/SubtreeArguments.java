@@ -1,0 +1,113 @@
+package io.nokv.server.cli.transfer;
+
+import io.nokv.load.directory.Exclusion;
+import io.nokv.load.directory.ImportOptions.FileId;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.BytePaths;
+import io.nokv.server.cli.support.CommandFailure;
+import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cli.support.NativePath;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code nokv import} that name parts of a source directory. */
+final class SubtreeArguments {
+    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips this directory of the source. Can be repeated.")
+    private List<String> excluded = List.of();
+
+    @Option(names = "--exclude-pattern", paramLabel = "GLOB", description = "Skips the entries whose names match, such as .snapshot or '*.tmp'. A pattern with a slash "
+            + "matches the path below the source. Can be repeated.")
+    private List<String> patterns = List.of();
+
+    @Option(names = "--forget-mount", paramLabel = "DIR", description = "Confirms that the file system that was mounted on this directory is gone, so that its "
+            + "entries can be deleted. Can be repeated.")
+    private List<String> forgotten = List.of();
+
+    boolean given() {
+        return !excluded.isEmpty() || !patterns.isEmpty() || !forgotten.isEmpty();
+    }
+
+    /** Returns the rules of the options, and one for the data directory if the command has opened one. */
+    Set<Exclusion> exclusions(String source, @Nullable Path dataDirectory, Consumer<String> warnings) {
+        Set<Exclusion> rules = new HashSet<>();
+        for (String directory : excluded) {
+            String path = below(source, directory);
+            if (path != null) {
+                rules.add(Exclusion.ofPath(path));
+            }
+            if (path == null || Files.exists(Path.of(directory))) {
+                rules.add(aliasesOf(directory));
+            } else {
+                warnings.accept("the excluded directory " + directory + " does not exist");
+            }
+        }
+        for (String pattern : patterns) {
+            try {
+                rules.add(Exclusion.ofPattern(pattern));
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCode.USAGE,
+                        "invalid --exclude-pattern " + pattern + ": " + e.getMessage());
+            }
+        }
+        if (dataDirectory != null && Files.exists(dataDirectory)) {
+            rules.add(identify(dataDirectory.toString()));
+        }
+        return rules;
+    }
+
+    /** Returns the rule for the other paths that bind mounts give a directory. It ends when the directory is deleted or moved. */
+    private static Exclusion aliasesOf(String directory) {
+        FileId original = identify(directory);
+        return (path, status) -> {
+            try {
+                return original.matches(path, status) && original.equals(identify(directory));
+            } catch (PosixException e) {
+                return !e.vanished();
+            }
+        };
+    }
+
+    private static FileId identify(String directory) {
+        try (Posix posix = Posix.open()) {
+            return FileId.of(posix.status(NativePath.bytes(directory), true));
+        }
+    }
+
+    Set<String> forgottenMounts(String source) {
+        Set<String> paths = new HashSet<>();
+        for (String directory : forgotten) {
+            String path = below(source, directory);
+            if (path == null) {
+                throw new CommandFailure(ExitCode.USAGE,
+                        "--forget-mount " + directory + " is not inside the source " + source);
+            }
+            paths.add(path);
+        }
+        return paths;
+    }
+
+    /** Returns a directory as one of the source's {@link BytePaths}, or null if it is outside the source. */
+    private static @Nullable String below(String source, String directory) {
+        Path top = resolve(Path.of(source).toAbsolutePath());
+        Path path = resolve(Path.of(directory).toAbsolutePath());
+        return path.startsWith(top) ? BytePaths.of(NativePath.bytes(top.relativize(path).toString())) : null;
+    }
+
+    /** Resolves the symlinks in the part of an absolute path that exists. */
+    private static Path resolve(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException _) {
+            Path parent = path.getParent();
+            return parent == null ? path : resolve(parent).resolve(path.getFileName()).normalize();
+        }
+    }
+}

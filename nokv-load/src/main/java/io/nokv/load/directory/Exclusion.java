@@ -1,0 +1,58 @@
+package io.nokv.load.directory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.load.posix.FileStatus;
+import io.nokv.load.tree.BytePaths;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A rule that leaves entries of a source out, with everything below them. Paths are {@link BytePaths}, relative to the source. */
+public interface Exclusion {
+    /**
+     * Returns whether an entry is excluded. Any thread may call it.
+     *
+     * @param directory the status of the entry, if it has been read and is a directory. A rule that matches without it saves the read, which could hang.
+     */
+    boolean matches(String path, @Nullable FileStatus directory);
+
+    /** Returns the rule for whichever directory is at a path. */
+    static Exclusion ofPath(String excluded) {
+        return (path, directory) -> directory != null && path.equals(excluded);
+    }
+
+    /**
+     * Returns the rule for a shell pattern. A pattern with a slash matches the whole path, and any other pattern matches the name.
+     *
+     * @throws IllegalArgumentException if the pattern is invalid
+     */
+    static Exclusion ofPattern(String glob) {
+        String relative = glob.replaceAll("^\\.?/+|/+$", "");
+        StringBuilder regex = new StringBuilder();
+        Matcher token = Pattern.compile("(?s)\\*+|\\[([!^]?)([^]]+)]|\\\\?(.)").matcher(relative);
+        while (token.find()) {
+            regex.append(switch (token.group()) {
+                case "[" -> throw new IllegalArgumentException("a bracket is not closed; write \\[ for the character");
+                case "?" -> "[^/]";
+                case "*" -> "[^/]*";
+                case String text when text.startsWith("**") -> ".*";
+                case String _ when token.group(2) != null ->
+                    (token.group(1).isEmpty() ? "[" : "[^/") + token.group(2).replaceAll("[\\[&\\\\]", "\\\\$0") + "]";
+                default -> Pattern.quote(token.group(3));
+            });
+        }
+        if (relative.isEmpty()) {
+            throw new IllegalArgumentException("it has no name");
+        }
+        Pattern pattern = Pattern.compile(regex.toString().replace(".*" + Pattern.quote("/"), "(?:.*/)?"),
+                Pattern.DOTALL);
+        boolean isAnchored = glob.replaceFirst("/+$", "").contains("/");
+        boolean needsDirectory = glob.endsWith("/");
+        return (path, directory) -> (directory != null || !needsDirectory)
+                && pattern
+                        .matcher(new String(
+                                BytePaths.bytes(isAnchored ? path : path.substring(path.lastIndexOf('/') + 1)), UTF_8))
+                        .matches();
+    }
+}

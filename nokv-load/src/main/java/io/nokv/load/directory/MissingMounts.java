@@ -1,0 +1,52 @@
+package io.nokv.load.directory;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
+
+/**
+ * Recognizes a stored directory whose file system is no longer mounted, for {@link TreeSource#isUnmounted}.
+ *
+ * @param posix belongs to the calling thread
+ */
+record MissingMounts(Namespace namespace, LocalEntries entries, Posix posix) {
+    /** Returns whether the stored directory is a mount point, and the source now has no file system there, or another one that is empty. */
+    boolean isMissing(PathEntry entry, Attributes stored) {
+        return stored.facts().isMountPoint()
+                && (entry.get(EntryField.MOUNT_POINT, 1) == 0 || (entry.hasOtherIdentityThan(stored) && isEmpty(entry)))
+                && isProtected(entry, stored);
+    }
+
+    /**
+     * Returns whether an empty directory was already at its path when another directory was stored for it, so that a mount must have covered it.
+     * Creating or renaming it would have set its ctime. This protects the entries of releases that did not record mount points.
+     */
+    boolean wasCovered(PathEntry entry, Attributes stored) {
+        return entry.hasOtherIdentityThan(stored) && entry.get(EntryField.CTIME, Long.MAX_VALUE) < stored.createdNs()
+                && isEmpty(entry) && isProtected(entry, stored);
+    }
+
+    private boolean isProtected(PathEntry entry, Attributes stored) {
+        return !entries.options().forgottenMounts().contains(BytePaths.of(entry.path))
+                && !namespace.readDir(entries.options().mount(), stored.inode(), null, 1, 0).items().isEmpty();
+    }
+
+    private boolean isEmpty(PathEntry entry) {
+        try (Posix.Directory directory = posix.openDirectory(entries.localPath(entry.path), entry.path.length == 0)) {
+            return directory.names(0) != null;
+        } catch (PosixException _) {
+            // The scan reports a directory that cannot be listed, and deletes nothing in it.
+            return false;
+        }
+    }
+
+    static String message(String shownPath) {
+        return shownPath
+                + " is not mounted, so its entries are kept; if its file system is gone for good, pass --forget-mount "
+                + shownPath;
+    }
+}

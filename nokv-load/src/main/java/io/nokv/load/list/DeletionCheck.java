@@ -1,0 +1,103 @@
+package io.nokv.load.list;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.load.input.InputException;
+import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.LoadCounters;
+import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TargetDirectory;
+import io.nokv.load.tree.TreeEdits;
+import io.nokv.load.tree.TreeSource;
+import io.nokv.load.tree.TreeWriter;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A dry run that finds out whether the {@link ListGaps} of a list could explain the entries that it would delete. Used once. */
+final class DeletionCheck implements TreeSource {
+    static final String REMEDY = "; list the source again, or pass --partial if the list is complete";
+
+    private final PathList list;
+    private final ListGaps gaps;
+    private final String listedMount;
+    private final Map<String, UnterminatedRow> byPathPrefix = new HashMap<>();
+    private boolean deletes;
+    private @Nullable String evidence;
+    private @Nullable UnterminatedRow truncated;
+
+    DeletionCheck(PathList list, String listedMount) {
+        this.list = list;
+        this.gaps = list.gaps();
+        this.listedMount = listedMount;
+        this.evidence = gaps.shortfall;
+    }
+
+    /**
+     * Returns the reason why the list must not delete the entries that it lacks, or null.
+     *
+     * @throws InputException if its last row is a truncated form of a stored entry, so that loading it would store wrong values
+     */
+    @Nullable
+    String run(Namespace namespace, TargetDirectory target, LoadOptions dryRun) {
+        if (target.inode() == 0) {
+            return null;
+        }
+        LoadCounters counters = new LoadCounters();
+        TreeEdits tree = new TreeEdits(namespace, target, dryRun, this, counters);
+        gaps.unterminated.stream().filter(row -> row.mount().equals(listedMount)).forEach(row -> compare(row, tree));
+        try (TreeWriter writer = new TreeWriter(namespace, target, dryRun, this, counters)) {
+            list.scan(listedMount, entry -> {
+                writer.accept(entry);
+                return true;
+            });
+            writer.finish();
+        }
+        if (!deletes && counters.deleted.sum() == 0) {
+            return null;
+        }
+        if (truncated != null) {
+            throw new InputException(
+                    "nothing was changed, because the list seems to be truncated: " + list.place(truncated.entry())
+                            + " has no terminator, and its last value is the start of a stored one" + REMEDY);
+        }
+        return evidence;
+    }
+
+    private void compare(UnterminatedRow row, TreeEdits tree) {
+        UnterminatedRow.Match match = row.compare(tree);
+        if (match == UnterminatedRow.Match.TRUNCATED) {
+            truncated = row;
+        } else if (match == UnterminatedRow.Match.UNKNOWN && row.needsProof()) {
+            evidence = list.place(row.entry()) + " has no terminator, so the listing may be truncated";
+        }
+        String prefix = row.pathPrefix();
+        if (prefix != null) {
+            byPathPrefix.put(prefix, row);
+        }
+    }
+
+    @Override
+    public synchronized Map<String, Entry> deletable(Map<String, Entry> absent) {
+        absent.forEach((path, stored) -> {
+            deletes = true;
+            String parent = BytePaths.parent(path);
+            if (gaps.unlisted.contains(parent)) {
+                evidence = "the listing names the directory /" + BytePaths.shown(parent) + ", but does not list it";
+            } else if (stored.attributes().isDirectory() && gaps.lackingSubdirectories.contains(parent)) {
+                evidence = "the link count of /" + BytePaths.shown(parent)
+                        + " shows that the listing lacks a subdirectory";
+            }
+            for (int end = 0; truncated == null && !byPathPrefix.isEmpty() && end <= path.length(); end++) {
+                truncated = byPathPrefix.get(path.substring(0, end));
+            }
+        });
+        return Map.of();
+    }
+
+    @Override
+    public void conflict(PathEntry entry, String cause) {
+        list.conflict(entry, cause);
+    }
+}

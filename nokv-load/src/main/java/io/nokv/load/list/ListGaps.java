@@ -1,0 +1,97 @@
+package io.nokv.load.list;
+
+import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreePaths;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The signs that a list lacks rows. Paths are {@link BytePaths}. */
+final class ListGaps {
+    private static final long MAX_PATH_BYTES = 32 << 20;
+    private static final int SET_ENTRY_BYTES = 100;
+
+    /** A listed directory, and the number of its subdirectories that the list has. */
+    private static final class Counted {
+        private final PathEntry entry;
+        private long subdirectories;
+
+        Counted(PathEntry entry) {
+            this.entry = entry;
+        }
+    }
+
+    final List<UnterminatedRow> unterminated = new ArrayList<>();
+    /** The directories whose entries the list omits. */
+    final Set<String> unlisted = new HashSet<>();
+    /** The directories whose link counts exceed their listed subdirectories. */
+    final Set<String> lackingSubdirectories = new HashSet<>();
+    /** The first evidence that concerns the whole list, or null. */
+    @Nullable
+    String shortfall;
+    /** Whether the link count of a directory comes from a file system, where it is two more than the number of subdirectories. */
+    boolean hasLinkCounts;
+
+    private final Deque<Counted> open = new ArrayDeque<>();
+    private long pathBytes;
+
+    boolean isEmpty() {
+        return shortfall == null && unterminated.isEmpty() && unlisted.isEmpty() && lackingSubdirectories.isEmpty();
+    }
+
+    void addShortfall(@Nullable String evidence) {
+        shortfall = shortfall == null ? evidence : shortfall;
+    }
+
+    void addUnlisted(PathEntry directory) {
+        add(unlisted, directory);
+    }
+
+    private void add(Set<String> paths, PathEntry directory) {
+        pathBytes += SET_ENTRY_BYTES + directory.path.length;
+        if (pathBytes > MAX_PATH_BYTES) {
+            addShortfall("the listing omits entries of many directories, such as " + directory.shownPath());
+        } else {
+            paths.add(BytePaths.of(directory.path));
+        }
+    }
+
+    /** Checks the next entry of the sorted list. */
+    void visit(PathEntry entry) {
+        if (!unlisted.isEmpty()) {
+            // Several listings without recursion can complete each other.
+            unlisted.remove(BytePaths.parent(BytePaths.of(entry.path)));
+        }
+        while (!open.isEmpty() && !TreePaths.isBelow(entry.path, open.element().entry.path)) {
+            closeDirectory();
+        }
+        if (!open.isEmpty()) {
+            // An entry without a type may be an empty directory.
+            open.element().subdirectories += entry.isDirectory() || entry.type == null ? 1 : 0;
+        }
+        if (hasLinkCounts && entry.isDirectory()) {
+            open.push(new Counted(entry));
+        }
+    }
+
+    /** Ends the sorted list. */
+    void finish() {
+        while (!open.isEmpty()) {
+            closeDirectory();
+        }
+    }
+
+    private void closeDirectory() {
+        Counted directory = open.pop();
+        long links = directory.entry.get(EntryField.LINK_COUNT, 0) - 2;
+        if (links > directory.subdirectories) {
+            add(lackingSubdirectories, directory.entry);
+        }
+    }
+}
