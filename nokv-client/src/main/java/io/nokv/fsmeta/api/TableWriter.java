@@ -90,6 +90,15 @@ public interface TableWriter extends TableReader {
      */
     RowLockRequest.Outcome lockTable(StoredTable table, RowLockRequest.Mode mode, RowLockRequest.Policy policy);
 
+    /**
+     * Returns whether another transaction has committed rows, a definition or privileges of a table after a version.
+     *
+     * @param table with the {@linkplain StoredTable#version version of its definition} that this transaction saw then
+     */
+    default boolean hasChangedSince(StoredTable table, long version) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this implementation cannot detect changes of a table");
+    }
+
     /** Replaces the {@link #creators}. The commit fails with CONFLICT if another transaction has done so meanwhile. */
     void setCreators(List<Long> creators);
 

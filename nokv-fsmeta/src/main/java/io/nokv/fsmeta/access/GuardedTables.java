@@ -90,6 +90,12 @@ final class GuardedTables extends GuardedTableReader<TableWriter> implements Tab
     }
 
     @Override
+    public boolean hasChangedSince(StoredTable table, long version) {
+        requireAny(table, StoredTable.TRUNCATE);
+        return all.hasChangedSince(table, version);
+    }
+
+    @Override
     public void setCreators(List<Long> creators) {
         rights.requireAdministrator("grant or revoke the privilege to create tables");
         all.setCreators(creators);

@@ -113,7 +113,9 @@ final class DefinitionRun {
                 StatementLocks attempt = new StatementLocks(txn, ports.clock(), context.lockTimeoutMillis(), false, 0);
                 locks = attempt;
                 try {
-                    return steps.getAsLong();
+                    long count = steps.getAsLong();
+                    context.advanceAfter(attempt);
+                    return count;
                 } catch (SqlFailure e) {
                     if (attempt.restart() == StatementLocks.Restart.NONE || (context.keepsSnapshot() && !isFirst)) {
                         throw e;

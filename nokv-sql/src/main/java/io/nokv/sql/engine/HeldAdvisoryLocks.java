@@ -41,9 +41,12 @@ final class HeldAdvisoryLocks implements SessionLocks, AutoCloseable {
         this.memory = new Reservation(context.engine.serverMemory().sessions(), ALLOWANCE_BYTES);
     }
 
-    /** Starts a statement. Returns whether a lock has been acquired since the previous one started. */
-    boolean beginStatement() {
+    void beginStatement() {
         ofAttempt.clear();
+    }
+
+    /** Returns whether a lock has been acquired since the previous call. */
+    boolean takeAcquired() {
         boolean any = acquired;
         acquired = false;
         return any;

@@ -58,6 +58,16 @@ final class LockingAttempts {
         }
     }
 
+    private SqlResult advanced(SqlResult result, StatementLocks locks) {
+        try {
+            context.advanceAfter(locks);
+            return result;
+        } catch (RuntimeException e) {
+            result.close();
+            throw e;
+        }
+    }
+
     /** Every writer of a permanent table locks the table. */
     private static boolean takesLocks(ChangePart part) {
         Change change = part.change();
@@ -87,7 +97,7 @@ final class LockingAttempts {
             try {
                 SqlResult result = attempt.apply(run.with(locks, spentMillis));
                 transaction.lockedExclusively(locks.lockedExclusively());
-                return result;
+                return inBlock ? advanced(result, locks) : result;
             } catch (SqlFailure e) {
                 if (locks.restart() == StatementLocks.Restart.NONE || !advances) {
                     throw e;

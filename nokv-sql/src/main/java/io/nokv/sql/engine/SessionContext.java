@@ -16,6 +16,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
+import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
@@ -139,6 +140,9 @@ final class SessionContext {
     Execution start(Run run, NamespaceView view) {
         if (uses != null) {
             uses.require(view, options.mount());
+            if (transaction.inBlock() && !pin.isSet()) {
+                uses.forEachRead(table -> transaction.reads.add(table, view.version()));
+            }
         }
         Execution execution = new Execution(namespace, view, engine.ports(),
                 terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
@@ -193,9 +197,26 @@ final class SessionContext {
      * an advisory lock, so that it sees the changes of the previous holder.
      */
     void beginStatement(boolean continuesBatch) {
-        boolean hasNewLock = advisoryLocks.beginStatement();
+        advisoryLocks.beginStatement();
+        transaction.reads.beginStatement();
+        advanceForStatement(continuesBatch);
+    }
+
+    /** Moves to the version of the next statement. The planner also calls it, so that it finds the tables of that version. */
+    void advanceForStatement(boolean continuesBatch) {
+        boolean hasNewLock = advisoryLocks.takeAcquired();
         if ((isReadCommitted() && !continuesBatch) || (hasNewLock && !keepsSnapshot())) {
             transaction.advance();
+        }
+    }
+
+    /**
+     * Moves a transaction without a requested level to the latest version if its statement has locked rows. Their previous holders may have committed after
+     * the statement began, even if it did not wait and the rows are unchanged.
+     */
+    void advanceAfter(StatementLocks locks) {
+        if (state().isolation() == SessionState.Isolation.DEFAULT && locks.hasLockedRow()) {
+            transaction.advanceAfterStatement();
         }
     }
 

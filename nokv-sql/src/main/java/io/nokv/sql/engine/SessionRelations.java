@@ -20,7 +20,7 @@ final class SessionRelations implements StoredRelations {
 
     /**
      * @param versions computes the argument of AS OF, or returns 0 for the session's own version
-     * @param startsStatement whether a READ COMMITTED transaction has yet to move to the latest version for this statement
+     * @param startsStatement whether the transaction may still have to move to the latest version for this statement
      */
     SessionRelations(SessionContext context, ToLongFunction<HistoricalTable.VersionQuery> versions,
             boolean startsStatement) {
@@ -41,8 +41,8 @@ final class SessionRelations implements StoredRelations {
 
     @Override
     public TableDefinition.@Nullable Stored table(TableUses.Reference reference) {
-        if (mustAdvance && context.isReadCommitted()) {
-            context.transaction.advance();
+        if (mustAdvance) {
+            context.advanceForStatement(false);
         }
         mustAdvance = false;
         long version = reference.version() == null ? 0 : versions.applyAsLong(reference.version());

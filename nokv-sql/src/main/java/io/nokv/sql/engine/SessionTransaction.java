@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The uncommitted work of one session: its temporary tables, and the transaction of the namespace, which begins when it is first needed. */
 final class SessionTransaction {
+    final TableReads reads = new TableReads();
     private final LocalNamespace namespace;
     private final TempTables temporary;
     private final ActiveStatements active;
@@ -51,6 +52,7 @@ final class SessionTransaction {
             dirty = false;
             hadLockingClause = false;
             lockedForWrite = 0;
+            reads.clear();
         }
         return txn;
     }
@@ -78,13 +80,27 @@ final class SessionTransaction {
             return;
         }
         active.detachResults();
+        moveToLatest(txn);
+        state.get().versionAdvanced();
+    }
+
+    /** Works like {@link #advance} at the end of the statement that joined last. Its result is complete, and the earlier ones are detached. */
+    void advanceAfterStatement() {
+        NamespaceTxn running = begin();
+        long before = running.version();
+        moveToLatest(running);
+        if (running.version() != before) {
+            state.get().versionAdvanced();
+        }
+    }
+
+    private static void moveToLatest(NamespaceTxn txn) {
         int mark = txn.mark();
         try {
             txn.restartAt(mark);
         } finally {
             txn.release(mark);
         }
-        state.get().versionAdvanced();
     }
 
     /** Records that the statement which joined last has started again at a later version. */

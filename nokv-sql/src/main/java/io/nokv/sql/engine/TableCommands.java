@@ -47,6 +47,11 @@ final class TableCommands {
 
     /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
     private boolean isNew(String name, boolean ifNotExists) {
+        if (ifNotExists && Catalog.has(Catalog.SCHEMA, name)) {
+            // The client would go on to use the built-in table as its own.
+            throw ConstraintsDraft.taken(name)
+                    .withHint("it is built in, so IF NOT EXISTS does not apply; choose another name");
+        }
         boolean taken = isTaken(TableDraft.lower(name));
         if (taken && !ifNotExists) {
             throw ConstraintsDraft.taken(name);
@@ -140,18 +145,35 @@ final class TableCommands {
         return Objects.requireNonNull(table.stored()).table();
     }
 
-    /** Locks all tables before it changes one, so that a restart has nothing to undo. */
-    private List<TableDefinition> locked(List<RelationStatement.Name> names, boolean ifExists, int privileges) {
-        return names.stream().map(RelationStatement.Name::name).distinct().sorted()
+    /** Locks all tables before it discards the rows of one, so that a restart has nothing to undo. */
+    private List<TableDefinition> lockedToDiscard(List<RelationStatement.Name> names, boolean ifExists,
+            int privileges) {
+        List<TableDefinition> tables = names.stream().map(RelationStatement.Name::name).distinct().sorted()
                 .map(name -> locked(name, ifExists, privileges)).filter(Objects::nonNull).toList();
+        tables.forEach(this::requireRowsSeen);
+        return tables;
+    }
+
+    /** Checks the transaction's earlier reads of a table. At READ COMMITTED each was current at its time, as in PostgreSQL. */
+    private void requireRowsSeen(TableDefinition table) {
+        if (!context.isReadCommitted()) {
+            context.transaction.reads.requireCurrent(storage(table), run.txn().tables(mount));
+        }
+    }
+
+    /** Returns whether an action discards values, or makes way for a copy of the table or of a column. */
+    private static boolean discardsValues(Alteration action) {
+        return action instanceof Alteration.DropColumn || action instanceof Alteration.RenameTable
+                || action instanceof Alteration.RenameColumn
+                || (action instanceof Alteration.SetType set && set.using() != null);
     }
 
     void drop(List<RelationStatement.Name> names, boolean ifExists) {
-        locked(names, ifExists, StoredTable.OWN).forEach(table -> run.writer(mount).drop(storage(table)));
+        lockedToDiscard(names, ifExists, StoredTable.OWN).forEach(table -> run.writer(mount).drop(storage(table)));
     }
 
     void truncate(List<RelationStatement.Name> names, boolean restartsIdentity) {
-        for (TableDefinition old : locked(names, false, StoredTable.TRUNCATE)) {
+        for (TableDefinition old : lockedToDiscard(names, false, StoredTable.TRUNCATE)) {
             TableDraft draft = TableDraft.of(old, plans, this::isTaken);
             if (restartsIdentity) {
                 draft.restartAll();
@@ -169,6 +191,9 @@ final class TableCommands {
         TableDefinition old = locked(statement.name().name(), statement.ifExists(), StoredTable.OWN);
         if (old == null) {
             return;
+        }
+        if (statement.alterations().stream().anyMatch(TableCommands::discardsValues)) {
+            requireRowsSeen(old);
         }
         TableDraft draft = TableDraft.of(old, plans, this::isTaken);
         List<Alteration> ofDefinition = statement.alterations().stream()

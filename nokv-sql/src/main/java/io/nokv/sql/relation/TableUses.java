@@ -10,6 +10,7 @@ import io.nokv.sql.parse.HistoricalTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The permanent tables on which a plan depends, with the privileges that it needs. Thread-safe. */
@@ -68,6 +69,15 @@ public final class TableUses {
     /** Returns whether one of the names means a table. */
     public boolean hasTable() {
         return uses.values().stream().anyMatch(use -> use.table != null);
+    }
+
+    /** Passes each table whose rows the plan reads without AS OF to {@code action}. */
+    public void forEachRead(Consumer<StoredTable> action) {
+        uses.forEach((reference, use) -> {
+            if (reference.version == null && use.table != null && (use.privileges & StoredTable.SELECT) != 0) {
+                action.accept(use.table.table());
+            }
+        });
     }
 
     /** Returns whether a table is read with AS OF. */

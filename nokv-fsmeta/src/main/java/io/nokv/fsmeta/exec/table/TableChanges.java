@@ -302,6 +302,15 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     }
 
     @Override
+    public boolean hasChangedSince(StoredTable table, long version) {
+        // A missing row belongs to this transaction's own definition, or to one that a later definition has replaced.
+        List<byte[]> keys = List.of(TableKeys.size(mount, table.id(), table.version()),
+                TableKeys.byId(mount, table.id()));
+        return call(() -> runner.latest().multiGetVersioned(keys).stream()
+                .anyMatch(row -> row != null && row.version() > version));
+    }
+
+    @Override
     public Usage usage() {
         return call(() -> shown(context.budget.usage(mount)));
     }

@@ -293,7 +293,12 @@ final class Schedule implements Schedules.Interleaving {
             expected = e.getMessage();
             after = before;
         }
-        if (!expect(session, expected, checks && after.conflict() != Conflict.NONE)) {
+        boolean mayConflict = checks && after.conflict() != Conflict.NONE;
+        boolean advances = statement.hasLockingClause() && !rows.isEmpty() && !after.equals(before) && session.inBlock
+                && !session.keepsSnapshot && !session.readCommitted;
+        if (advances && after.advance() == Conflict.CERTAIN) {
+            fail(session, CONFLICT, false);
+        } else if (!expect(session, expected, mayConflict)) {
             abort(session);
         } else if (session.inBlock) {
             session.txn = after;
