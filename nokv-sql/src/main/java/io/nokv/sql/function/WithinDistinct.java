@@ -76,7 +76,7 @@ public final class WithinDistinct extends SqlAggFunction {
             @Override
             public void add(Object[] arguments, MemoryBudget budget) {
                 Object[] own = Arrays.copyOf(arguments, arity);
-                if (!Arrays.asList(own).contains(null)) {
+                if (values.takesNulls() || !Arrays.asList(own).contains(null)) {
                     values.add(own, budget);
                 }
             }

@@ -19,7 +19,7 @@ public final class Accumulators {
 
     /** The state of one aggregate in one group. */
     public interface Accumulator {
-        /** @param arguments none is null, except for {@link #singleValue} */
+        /** @param arguments none is null, except for {@link #singleValue} and with {@link #takesNulls} */
         void add(Object[] arguments, MemoryBudget budget);
 
         /** As {@link #add}, for one argument. */
@@ -198,6 +198,23 @@ public final class Accumulators {
         };
     }
 
+    /** Returns SUM of REAL. It rounds the total to that type, so that the result equals the value that the client sees. */
+    public static Supplier<Accumulator> realSum() {
+        return () -> new Accumulator() {
+            private final Accumulator total = sum(null, false).get();
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                total.add(arguments, budget);
+            }
+
+            @Override
+            public Object result() {
+                return total.result() instanceof Number number ? (Object) (double) number.floatValue() : null;
+            }
+        };
+    }
+
     private static Number plus(Number a, Number b) {
         if (a instanceof Double || b instanceof Double) {
             return a.doubleValue() + b.doubleValue();
@@ -295,67 +312,21 @@ public final class Accumulators {
         };
     }
 
-    /** AVG, and with Welford's method VAR and STDDEV. */
-    public static Supplier<Accumulator> moments(boolean variance, boolean sample, boolean root) {
-        return () -> new Accumulator() {
-            private long count;
-            private double mean;
-            private double squares;
-            private long wholeSum;
-            private boolean whole = true;
-
-            @Override
-            public void add(Object[] arguments, MemoryBudget budget) {
-                Number value = (Number) arguments[0];
-                if (whole && (value instanceof Long || value instanceof Integer)) {
-                    long sum = wholeSum + value.longValue();
-                    whole = ((wholeSum ^ sum) & (value.longValue() ^ sum)) >= 0;
-                    wholeSum = sum;
-                } else {
-                    whole = false;
-                }
-                double x = value.doubleValue();
-                count++;
-                double delta = x - mean;
-                mean += delta / count;
-                squares += delta * (x - mean);
-            }
-
-            @Override
-            public boolean remove(Object[] arguments) {
-                if (variance || !whole) {
-                    return false;
-                }
-                long before = wholeSum;
-                long value = ((Number) arguments[0]).longValue();
-                wholeSum -= value;
-                count--;
-                mean = (double) wholeSum / count;
-                return ((before ^ value) & (before ^ wholeSum)) >= 0;
-            }
-
-            @Override
-            public Object result() {
-                if (!variance) {
-                    return count == 0 ? null : whole ? (Double) ((double) wholeSum / count) : (Double) mean;
-                }
-                long divisor = sample ? count - 1 : count;
-                if (divisor <= 0) {
-                    return null;
-                }
-                double result = squares / divisor;
-                return root ? Math.sqrt(result) : result;
-            }
-        };
-    }
-
-    /** LISTAGG. A {@code binary} result is collected as one character for each byte. */
+    /** LISTAGG. It skips a NULL value, and takes a NULL separator as empty. A {@code binary} result is collected as one character for each byte. */
     public static Supplier<Accumulator> joined(boolean binary) {
         return () -> new Accumulator() {
             private StringBuilder text;
 
             @Override
+            public boolean takesNulls() {
+                return true;
+            }
+
+            @Override
             public void add(Object[] arguments, MemoryBudget budget) {
+                if (arguments[0] == null) {
+                    return;
+                }
                 String next = characters(arguments[0]);
                 String separator = text == null ? "" : arguments.length > 1 ? characters(arguments[1]) : ",";
                 budget.charge(2 * (textBytes(separator) + textBytes(next)));
@@ -364,7 +335,10 @@ public final class Accumulators {
             }
 
             private String characters(Object value) {
-                if (value instanceof byte[] != binary && value != null) {
+                if (value == null) {
+                    return "";
+                }
+                if (value instanceof byte[] != binary) {
                     throw SqlState.DATATYPE_MISMATCH
                             .failure("the value and the separator must both be text or both be bytea");
                 }
@@ -372,7 +346,7 @@ public final class Accumulators {
             }
 
             private static long textBytes(String part) {
-                return part == null ? 0 : Math.max(part.length(), Values.weightIfLarge(part));
+                return Math.max(part.length(), Values.weightIfLarge(part));
             }
 
             @Override

@@ -40,6 +40,11 @@ public final class Regression implements Accumulator {
             sxx += dx * dx * scale;
             syy += dy * dy * scale;
             sxy += dx * dy * scale;
+        } else {
+            // Later infinite values give NaN through their deviations.
+            sxx = Double.isFinite(sumX) ? 0 : Double.NaN;
+            syy = Double.isFinite(sumY) ? 0 : Double.NaN;
+            sxy = sxx + syy;
         }
     }
 

@@ -8,6 +8,7 @@ import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.aggregate.Accumulators;
 import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
 import io.nokv.sql.exec.aggregate.Aggregate;
+import io.nokv.sql.exec.aggregate.DoubleMoments;
 import io.nokv.sql.exec.aggregate.ExactMoments;
 import io.nokv.sql.exec.aggregate.IntervalSum;
 import io.nokv.sql.exec.aggregate.ModeAccumulator;
@@ -199,7 +200,8 @@ public final class AggregateLowering {
             return new Aggregate.Call(() -> within.withoutKeys(values.get()), arguments, true, call.filterArg,
                     true, order, null, false);
         }
-        boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
+        boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE
+                || call.getAggregation().getKind() == SqlKind.LISTAGG;
         if (call.getAggregation().getKind() == SqlKind.AVG && call.getType().getSqlTypeName() == SqlTypeName.DOUBLE
                 && SqlTypeUtil.isIntType(row.getFieldList().get(arguments[0]).getType())) {
             return new Aggregate.Call(WholeAverage::new, arguments, call.isDistinct(), call.filterArg, false, order,
@@ -235,7 +237,9 @@ public final class AggregateLowering {
         }
         return switch (kind) {
             case COUNT -> Accumulators.count();
-            case SUM -> interval ? () -> new IntervalSum(false) : Accumulators.sum(null, exact);
+            case SUM -> interval
+                    ? () -> new IntervalSum(false)
+                    : NamedType.idOf(type) == Column.Type.REAL ? Accumulators.realSum() : Accumulators.sum(null, exact);
             case SUM0 -> Accumulators.sum(zero(type), exact);
             case MIN -> Accumulators.extreme(false);
             case MAX -> Accumulators.extreme(true);
@@ -264,7 +268,7 @@ public final class AggregateLowering {
     }
 
     private static Supplier<Accumulator> moments(boolean exact, boolean variance, boolean sample, boolean root) {
-        return exact ? () -> new ExactMoments(variance, sample, root) : Accumulators.moments(variance, sample, root);
+        return exact ? () -> new ExactMoments(variance, sample, root) : () -> new DoubleMoments(variance, sample, root);
     }
 
     private static Object zero(RelDataType type) {
