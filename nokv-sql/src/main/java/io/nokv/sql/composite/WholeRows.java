@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
+import io.nokv.sql.typing.Assignments;
 import io.nokv.sql.typing.TypedCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,8 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
             "json_build_object", "jsonb_build_object", "json_build_array", "jsonb_build_array", "json_object_agg",
             "jsonb_object_agg");
 
-    private static final Set<String> RECORD_FUNCTIONS = Set.of("array_agg", "cast as text", "cast as varchar");
+    private static final Set<String> RECORD_FUNCTIONS = Set.of("array_agg", "cast as text", "cast as varchar",
+            Assignments.UNPADDED);
 
     private final SqlValidatorScope scope;
 
@@ -69,6 +71,20 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
                 select.getHaving(), select.getOrderList()}) {
             if (clause != null) {
                 clause.accept(rows);
+            }
+        }
+    }
+
+    /** Changes the row constructors that are columns of VALUES. */
+    public static void convertValues(SqlCall values, SqlValidatorScope scope) {
+        WholeRows rows = new WholeRows(scope);
+        for (SqlNode each : values.getOperandList()) {
+            if (each instanceof SqlCall row && row.getKind() == SqlKind.ROW) {
+                for (int i = 0; i < row.operandCount(); i++) {
+                    if (row.operand(i).getKind() == SqlKind.ROW) {
+                        row.setOperand(i, rows.recordOf(row.operand(i)));
+                    }
+                }
             }
         }
     }

@@ -230,7 +230,8 @@ final class ConstraintsDraft {
 
     List<TableDefinition.Check> checks(List<String> columns) {
         return conditions.stream()
-                .map(each -> new TableDefinition.Check(each.name, each.expression, positions(each.columns, columns)))
+                .map(each -> new TableDefinition.Check(each.name,
+                        ExpressionText.withConstants(each.expression, each.columns), positions(each.columns, columns)))
                 .toList();
     }
 

@@ -19,8 +19,11 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.Texts;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
+import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The execution of INSERT, UPDATE, DELETE, MERGE, COPY and locking queries in one session. A statement that fails has changed nothing. */
 final class SessionChanges {
@@ -271,10 +275,22 @@ final class SessionChanges {
     private static List<ChangePart> filling(Run run, TableDefinition table, boolean withData) {
         ChangePart insert = new ChangePart(
                 new Change(Change.Verb.INSERT, null, table, List.of(), table.columnNames(), false, null),
-                withData ? run.plan().operator() : _ -> Cursor.empty());
+                withData ? unpadded(run.plan()) : _ -> Cursor.empty());
         return withData && run.plan().changes()
                 ? run.plan().parts().stream().map(part -> part.isMain() ? insert : part).toList()
                 : List.of(insert);
+    }
+
+    /** Returns the rows of a query without the padding of CHAR(n), which a table would treat as significant. */
+    private static Operator unpadded(PlannedStatement query) {
+        if (query.padded().isEmpty()) {
+            return query.operator();
+        }
+        return RowOperators.project(query.operator(), IntStream.range(0, query.columns().size())
+                .<Expr>mapToObj(i -> query.padded().contains(i)
+                        ? (row, _) -> row[i] instanceof String text ? Texts.trim(text, " ", false, true) : row[i]
+                        : (row, _) -> row[i])
+                .toList());
     }
 
     /** Runs a {@linkplain ChangePart#isPlainInsert plain INSERT} as one statement for several rows of parameters. */

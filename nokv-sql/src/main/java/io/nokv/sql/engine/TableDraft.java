@@ -9,8 +9,10 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -248,7 +250,7 @@ final class TableDraft {
         if (expression != null && !temporary) {
             StatementRelations.requireSelfContained(expression, "a DEFAULT expression");
         }
-        field.initial = expression;
+        field.initial = expression == null ? null : ExpressionText.withConstants(expression, List.of());
     }
 
     /** A line break ends a comment in the expression. */
@@ -258,7 +260,9 @@ final class TableDraft {
 
     /** A cast would cut a text that is too long, whereas the table rejects it. */
     private static String converted(@Nullable String expression, String type, Column.Type id) {
-        return cast(expression, id == Column.Type.VARCHAR ? "text" : type);
+        return TEXTS.contains(id) && expression != null
+                ? cast(Assignments.UNPADDED + "((" + expression + "\n))", "text")
+                : cast(expression, type);
     }
 
     /** The planner resolves the types and checks the defaults. */

@@ -48,11 +48,12 @@ public final class ChangeRewriter {
             if (!tree.isA(SqlKind.QUERY)) {
                 throw SqlState.NOT_SUPPORTED.failure(tree.getKind().sql + " is not supported");
             }
-            return new Rewritten(new TreeRewriter(declared).rewrite(CatalogQueries.rewrite(relations.resolve(tree))),
+            return new Rewritten(
+                    new TreeRewriter(declared, relations).rewrite(CatalogQueries.rewrite(relations.resolve(tree))),
                     null,
                     null);
         }
-        UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter(declared).rewrite(relations
+        UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter(declared, relations).rewrite(relations
                 .resolve(withBody(tree, query)));
         ChangeTarget target = new ChangeTarget(body, relations);
         target.allow(parsed.clauses().overriding());

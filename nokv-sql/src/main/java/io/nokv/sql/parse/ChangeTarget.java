@@ -272,7 +272,7 @@ final class ChangeTarget {
             case "follow_path" -> "''";
             default -> null;
         };
-        return text == null ? SqlLiteral.createNull(position) : relations.expression(text);
+        return text == null ? SqlLiteral.createNull(position) : relations.expression(text, List.of());
     }
 
     /** Returns the value that {@code excluded} has for a column that the INSERT omits, or null if it cannot be known before. */
@@ -288,7 +288,7 @@ final class ChangeTarget {
             case "atime", "mtime", "ctime" -> given.contains(column.name() + "_ns") ? null : "CURRENT_TIMESTAMP";
             default -> null;
         };
-        return text == null ? null : relations.expression(text);
+        return text == null ? null : relations.expression(text, List.of());
     }
 
     /** Returns the columns of each unique key by the name of its constraint. */

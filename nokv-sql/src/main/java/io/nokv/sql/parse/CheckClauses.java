@@ -16,10 +16,14 @@ public final class CheckClauses {
         SqlParserPos pos = SqlParserPos.ZERO;
         List<SqlNode> checks = table.checks().stream()
                 .<SqlNode>map(
-                        check -> TreeRewriter.cast(relations.expression(check.expression()), SqlTypeName.BOOLEAN, 0))
+                        check -> TreeRewriter.cast(
+                                relations.expression(check.expression(),
+                                        check.columns().stream().map(at -> table.columns().get(at).name()).toList()),
+                                SqlTypeName.BOOLEAN, 0))
                 .toList();
         SqlNode row = new SqlIdentifier(List.of(TableDefinition.Form.CURRENT.schema(table), table.name()), pos);
         return new ChangeRewriter.Rewritten(
-                new TreeRewriter(List.of()).rewrite(ChangeRewriter.select(pos, checks, row, null)), null, null);
+                new TreeRewriter(List.of(), relations).rewrite(ChangeRewriter.select(pos, checks, row, null)), null,
+                null);
     }
 }

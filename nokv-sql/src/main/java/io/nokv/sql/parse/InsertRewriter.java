@@ -4,6 +4,8 @@ import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
+import io.nokv.sql.table.Constraints;
+import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -246,7 +248,7 @@ final class InsertRewriter {
             ChangeClauses.OnConflict clause) {
         List<String> given = ChangeTarget.names(columns);
         List<String> names = new ArrayList<>(given);
-        List<SqlNode> fields = new ArrayList<>(given.stream().map(column -> field(SOURCE, column)).toList());
+        List<SqlNode> fields = new ArrayList<>(columns.stream().map(this::asStored).toList());
         for (TableColumn column : target.columns()) {
             SqlNode value = given.contains(column.name()) ? null : target.proposed(column, given);
             if (value != null) {
@@ -266,6 +268,15 @@ final class InsertRewriter {
         }
         items.add(applies(conflict, clause));
         return ChangeRewriter.select(pos, items, join(excluded, sameKey(conflict.key(), names)), null);
+    }
+
+    /** Returns a proposed value with the length and scale of its column, so that it equals the value that an earlier INSERT has stored. */
+    private SqlNode asStored(TableColumn column) {
+        SqlNode value = field(SOURCE, column.name());
+        return target.definition() == null || column.precision() <= 0
+                ? value
+                : Assignments.converted(value, "FIT(" + column.precision() + ", " + column.scale() + ")",
+                        each -> Constraints.conform(column, each));
     }
 
     private SqlNode sameKey(List<String> key, List<String> available) {

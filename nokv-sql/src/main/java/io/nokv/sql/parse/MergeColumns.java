@@ -45,7 +45,9 @@ final class MergeColumns {
         return Objects.requireNonNull(expression.accept(new SqlShuttle() {
             @Override
             public SqlNode visit(SqlIdentifier name) {
-                return name.isStar() ? name : new OneSided(name.names, name.getParserPosition(), target, ofTarget);
+                return name.isStar() || BareNames.isKeyword(name)
+                        ? name
+                        : new OneSided(name.names, name.getParserPosition(), target, ofTarget);
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableDefinition;
+import java.util.List;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlNode;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,13 @@ public interface RelationResolver {
     @Nullable
     TableDefinition target(SqlIdentifier name);
 
-    /** Parses the text of an expression. */
-    SqlNode expression(String text);
+    /** Returns whether a table that {@link #resolve} has qualified is a temporary or permanent one with this column. */
+    boolean hasColumn(SqlIdentifier table, String column);
+
+    /**
+     * Parses the text of a default or a check.
+     *
+     * @param columns the lower-case names of the columns that it used when it was defined
+     */
+    SqlNode expression(String text, List<String> columns);
 }

@@ -20,7 +20,6 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
-import org.apache.calcite.sql.SqlSyntax;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -61,7 +60,7 @@ public final class ReturningClause {
         NamespaceTable table = target.table();
         if (table == null) {
             query.setFrom(target.in(TableDefinition.Form.CURRENT.schema(Objects.requireNonNull(target.definition()))));
-            return new ChangeRewriter.Rewritten(new TreeRewriter(List.of()).rewrite(query), null, null);
+            return new ChangeRewriter.Rewritten(new TreeRewriter(List.of(), relations).rewrite(query), null, null);
         }
         if (table.changesAtOnce()) {
             throw SqlState.NOT_SUPPORTED
@@ -75,7 +74,7 @@ public final class ReturningClause {
                     new SqlDynamicParam(parameters + key.size(), pos)));
         }
         query.setWhere(key.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow());
-        return new ChangeRewriter.Rewritten(new TreeRewriter(List.of()).rewrite(query), null, null);
+        return new ChangeRewriter.Rewritten(new TreeRewriter(List.of(), relations).rewrite(query), null, null);
     }
 
     /** Returns the columns of other tables that RETURNING uses. The query of the change selects them after its given columns. */
@@ -104,8 +103,7 @@ public final class ReturningClause {
         String first = name.names.get(Math.max(0, name.names.size() - 2));
         return !name.isStar() && !first.equalsIgnoreCase(target.alias().getSimple()) && (!name.isSimple()
                 || (target.columns().stream().noneMatch(column -> column.name().equalsIgnoreCase(first))
-                        && OperatorTable.named(first).stream()
-                                .noneMatch(each -> each.getSyntax() == SqlSyntax.FUNCTION_ID)));
+                        && !BareNames.isKeyword(name)));
     }
 
     /** Replaces {@code merge_action()} and the joined columns with parameters from the index {@code first} on. */
@@ -116,7 +114,7 @@ public final class ReturningClause {
             @Override
             public SqlNode visit(SqlIdentifier name) {
                 int index = joined.indexOf(name.toString());
-                return index < 0
+                return index < 0 || BareNames.isKeyword(name)
                         ? name
                         : TypedCall.cast(new SqlDynamicParam(first + 1 + index, name.getParserPosition()),
                                 types.get(index));

@@ -24,6 +24,7 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
@@ -107,9 +108,16 @@ public final class SqlGrammar {
             this.deadline = deadline;
         }
 
+        @Override
+        public SqlCall makeNullaryCall(SqlIdentifier name) {
+            SqlCall unknown = BareNames.unknown(name);
+            return unknown == null && BareNames.mayBeFunction(name) ? super.makeNullaryCall(name) : unknown;
+        }
+
         /** The first clause to be validated after FROM. */
         @Override
         protected void validateWhereClause(SqlSelect select) {
+            BareNames.markInClauses(select, getWhereScope(select));
             MergeColumns.qualify(select, this);
             CommonColumns.qualify(select, this);
             WholeRows.convert(select, this);
@@ -120,6 +128,12 @@ public final class SqlGrammar {
                     ? choice.operand(2)
                     : LockingClauses.rows(select.getFetch()));
             super.validateWhereClause(select);
+        }
+
+        @Override
+        protected void validateValues(SqlCall values, RelDataType target, SqlValidatorScope scope) {
+            WholeRows.convertValues(values, scope);
+            super.validateValues(values, target, scope);
         }
 
         private void validateCount(SqlNode count) {
@@ -135,6 +149,7 @@ public final class SqlGrammar {
 
         @Override
         protected void validateJoin(SqlJoin join, SqlValidatorScope scope) {
+            BareNames.markColumns(join.getCondition(), getJoinScope(join));
             CommonColumns.qualifyCondition(join, this);
             ContentColumns.resolve(join, this);
             super.validateJoin(join, scope);
@@ -213,6 +228,10 @@ public final class SqlGrammar {
         @Override
         public RelDataType deriveType(SqlValidatorScope scope, SqlNode expression) {
             deadline.run();
+            if (expression instanceof SqlIdentifier) {
+                // The arguments of functions in FROM and the rows of VALUES belong to no clause.
+                BareNames.markColumns(expression, scope);
+            }
             return super.deriveType(scope, expression);
         }
     }

@@ -13,6 +13,7 @@ import io.nokv.sql.row.NullTests;
 import io.nokv.sql.row.RowPredicates;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.typing.Assignments;
 import io.nokv.sql.typing.TypedCall;
 import io.nokv.sql.unnest.ScalarAliases;
 import io.nokv.sql.unnest.SetElement;
@@ -64,10 +65,12 @@ final class TreeRewriter extends SqlShuttle {
     private static final Set<SqlOperator> ASSOCIATIVE = Set.of(SqlStdOperatorTable.AND, SqlStdOperatorTable.OR,
             SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
     private final List<Function<SqlCall, SqlNode>> compositeValues;
+    private final RelationResolver relations;
     private SqlNode root;
 
     /** @param declared the types that the client declared for the first parameters */
-    TreeRewriter(List<Column.Type> declared) {
+    TreeRewriter(List<Column.Type> declared, RelationResolver relations) {
+        this.relations = relations;
         compositeValues = List.of(call -> SetFunctions.rewrite(call, declared), ArrayExpressions::rewrite,
                 RowPredicates::rewrite, NullTests::counted, RangeTests::rewrite);
     }
@@ -82,7 +85,8 @@ final class TreeRewriter extends SqlShuttle {
 
     @Override
     public SqlNode visit(SqlCall written) {
-        ScalarAliases.resolve(written, NamespaceTable::isColumn);
+        ScalarAliases.resolve(written, NamespaceTable::isColumn, relations::hasColumn);
+        WrappedRows.unwrapIfSeveralColumns(written);
         SqlCall parsed = CommaJoins.flattened(OutputNames.resolved(written));
         SqlNode recursive = RecursiveQuery.rewritten(parsed, this);
         if (recursive != null) {
@@ -194,6 +198,10 @@ final class TreeRewriter extends SqlShuttle {
 
     /** Returns the conversion of a value that is assigned to a column. */
     static SqlNode cast(SqlNode value, TableColumn column) {
+        boolean isUsersText = column.type() == SqlTypeName.VARCHAR && column.reader() == null;
+        if (isUsersText && (value instanceof SqlCall || value instanceof SqlIdentifier)) {
+            return cast(Trees.call(Assignments.UNPADDED, value.getParserPosition(), List.of(value)), column.type(), 0);
+        }
         return column.type() == SqlTypeName.OTHER ? TypedCall.cast(value, column.id()) : cast(value, column.type(), 0);
     }
 

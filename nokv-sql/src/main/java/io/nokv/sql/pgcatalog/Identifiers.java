@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The quoting of names and string constants in SQL text. */
-final class Identifiers {
+public final class Identifiers {
     private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_]*+");
     private static final Pattern PART = Pattern
             .compile("\\s*+(?:\"((?:[^\"]++|\"\")++)\"|([^\\s.\"]++))\\s*+(\\.|\\z)");
@@ -16,7 +16,7 @@ final class Identifiers {
     private Identifiers() {}
 
     /** Quotes a name unless it would be read back unchanged without quotes. */
-    static String quote(String name) {
+    public static String quote(String name) {
         return PLAIN.matcher(name).matches() && !Keywords.needsQuotes(name)
                 ? name
                 : "\"" + name.replace("\"", "\"\"") + "\"";

@@ -22,22 +22,23 @@ import java.util.function.Predicate;
  * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
+ * @param padded the positions of the CHAR(n) columns in the result of a query
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
         OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean isVolatile,
         boolean usesPaths,
-        boolean cheap, StatementFragments fragments, List<ChangePart> parts) {
+        boolean cheap, StatementFragments fragments, List<ChangePart> parts, List<Integer> padded) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-            OuterSlots outerSlots, Change change, boolean brief) {
+            OuterSlots outerSlots, Change change, boolean brief, List<Integer> padded) {
         this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, false, null,
-                List.of());
+                List.of(), padded);
     }
 
     PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean callsVolatile,
             boolean byPaths, boolean isCheap, List<ChangePart> changes) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
-                claimsChanges, callsVolatile, byPaths, isCheap, all, changes);
+                claimsChanges, callsVolatile, byPaths, isCheap, all, changes, padded);
     }
 
     /** Returns whether the statement or an item of its WITH clause changes a table. */

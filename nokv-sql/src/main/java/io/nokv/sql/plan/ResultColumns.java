@@ -42,6 +42,13 @@ final class ResultColumns {
         return List.copyOf(columns);
     }
 
+    /** Returns the positions of the CHAR(n) fields. */
+    static List<Integer> padded(RelDataType row) {
+        return row.getFieldList().stream()
+                .filter(field -> NamedType.variantOf(field.getType()) == NamedType.Variant.PADDED)
+                .map(RelDataTypeField::getIndex).toList();
+    }
+
     /** Returns the type as which a result or a parameter is described. */
     static Column.Type shown(RelDataType type) {
         Column.Type id = DataTypes.of(type).id();

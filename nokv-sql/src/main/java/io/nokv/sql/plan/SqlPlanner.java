@@ -236,7 +236,8 @@ public final class SqlPlanner {
                 changes = inRunningOrder(withItems, main).stream().map(Part::runnable).toList();
             }
             return new PlannedStatement(sql, main.columns, parameters, runnable.query(), slots, runnable.change(),
-                    main.rows.brief && runnable.returning() == null && withItems.isEmpty());
+                    main.rows.brief && runnable.returning() == null && withItems.isEmpty(),
+                    runnable.change() == null ? ResultColumns.padded(main.rows.type) : List.of());
         }
 
         /**
@@ -361,7 +362,7 @@ public final class SqlPlanner {
                 return Cursor.of(text.stream().map(line -> new Object[]{line}).toList());
             };
             Column column = new Column("plan", "", Column.Type.VARCHAR, 0, 0, false, "");
-            return new PlannedStatement(sql, List.of(column), parameters, lines, slots, null, false);
+            return new PlannedStatement(sql, List.of(column), parameters, lines, slots, null, false, List.of());
         }
 
         private static ShownPlan shown(Part part, Execution execution) {

@@ -16,6 +16,7 @@ import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationResolver;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.typing.VolatileCall;
@@ -232,8 +233,15 @@ public final class StatementRelations implements RelationResolver {
     }
 
     @Override
-    public SqlNode expression(String text) {
-        return StatementParser.expression(text);
+    public boolean hasColumn(SqlIdentifier table, String column) {
+        return tables().stream().anyMatch(each -> each.columnNames().contains(lower(column)) && Stream
+                .of(TableDefinition.Form.values())
+                .anyMatch(form -> table.names.equals(List.of(form.schema(each), each.name()))));
+    }
+
+    @Override
+    public SqlNode expression(String text, List<String> columns) {
+        return StatementParser.expression(ExpressionText.withConstants(text, columns));
     }
 
     private static String lower(String name) {

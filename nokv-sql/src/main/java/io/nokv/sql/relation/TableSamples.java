@@ -45,7 +45,8 @@ final class TableSamples {
                 .filter(each -> names.equals(List.of(TableDefinition.Form.ROWS.schema(each), each.name()))).findFirst()
                 .orElse(null);
         if (own != null) {
-            items = own.fields().stream().<SqlNode>map(field -> new SqlIdentifier(field.label(), position)).toList();
+            items = own.fields().stream()
+                    .<SqlNode>map(field -> new SqlIdentifier(field.label(), position.withQuoting(true))).toList();
             from = new SqlIdentifier(List.of(TableDefinition.Form.NUMBERED.schema(own), own.name()), position);
             if (source instanceof SqlSnapshot snapshot) {
                 from = new SqlSnapshot(position, from, snapshot.getPeriod());

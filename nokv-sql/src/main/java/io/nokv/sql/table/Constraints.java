@@ -23,19 +23,27 @@ public final class Constraints {
                         .failure("null value in column \"" + column.name() + "\" of relation \""
                                 + table.name() + "\" violates not-null constraint");
             }
-            if (row[i] instanceof Number number) {
-                row[i] = switch (column.id()) {
-                    case BIGINT -> number instanceof Long ? number : (Object) number.longValue();
-                    case INTEGER -> number instanceof Integer ? number : (Object) number.intValue();
-                    case DECIMAL -> column.precision() > 0
-                            ? Casts.fitDecimal(Values.decimal(number), column.precision(), column.scale())
-                            : number;
-                    default -> number;
-                };
-            } else if (row[i] instanceof String text && column.precision() > 0 && text.length() > column.precision()) {
-                row[i] = fit(text, column);
+            if (row[i] != null) {
+                row[i] = conform(column, row[i]);
             }
         }
+    }
+
+    /** Returns a value of a column's type as the column stores it. */
+    public static Object conform(TableColumn column, Object value) {
+        if (value instanceof Number number) {
+            return switch (column.id()) {
+                case BIGINT -> number instanceof Long ? number : (Object) number.longValue();
+                case INTEGER -> number instanceof Integer ? number : (Object) number.intValue();
+                case DECIMAL -> column.precision() > 0
+                        ? Casts.fitDecimal(Values.decimal(number), column.precision(), column.scale())
+                        : number;
+                default -> number;
+            };
+        }
+        return value instanceof String text && column.precision() > 0 && text.length() > column.precision()
+                ? fit(text, column)
+                : value;
     }
 
     /** As in PostgreSQL, only blanks are cut off. */

@@ -37,7 +37,7 @@ public final class ComparisonRules {
     /** Returns its operand, and hides it from Calcite's simplification, which orders text by UTF-16 units. */
     public static final SqlFunction OPAQUE_TEXT = new Computed("NOKV_TEXT", true, (_, operands) -> operands.getFirst());
 
-    private static final Resolution.Builder TRIM_PADDING = Computed.strict("RTRIM",
+    static final Resolution.Builder TRIM_PADDING = Computed.strict("RTRIM",
             arguments -> Texts.trim((String) arguments[0], " ", false, true));
 
     private static final Resolution.Builder LIKE_PATTERN = Computed.strict("NOKV_LIKE_PATTERN",

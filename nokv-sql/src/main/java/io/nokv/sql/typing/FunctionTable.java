@@ -23,6 +23,7 @@ public final class FunctionTable {
         ComparisonRules.register(this);
         ConditionalRules.register(this);
         GroupsOffset.register(this);
+        Assignments.register(this);
     }
 
     public Dialect dialect() {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -25,18 +26,29 @@ public final class ScalarAliases extends SqlBasicVisitor<@Nullable Void> {
     /** The column of each alias. */
     private final Map<String, String> columns = new HashMap<>();
 
-    private ScalarAliases() {}
+    private final BiPredicate<SqlIdentifier, String> hasColumn;
 
-    /** Changes the identifiers of a query in place. */
-    public static void resolve(SqlCall query, Predicate<String> isTableColumn) {
+    private ScalarAliases(BiPredicate<SqlIdentifier, String> hasColumn) {
+        this.hasColumn = hasColumn;
+    }
+
+    /**
+     * Changes the identifiers of a query in place.
+     *
+     * @param isTableColumn tests whether any built-in table has a column
+     * @param hasColumn tests whether a user's table has a column
+     */
+    public static void resolve(SqlCall query, Predicate<String> isTableColumn,
+            BiPredicate<SqlIdentifier, String> hasColumn) {
         SqlNode body = query instanceof SqlOrderBy ordered ? ordered.query : query;
         if (!(body instanceof SqlSelect select) || select.getFrom() == null) {
             return;
         }
-        ScalarAliases aliases = new ScalarAliases();
+        ScalarAliases aliases = new ScalarAliases(hasColumn);
         aliases.collect(select.getFrom());
         aliases.columns.keySet()
-                .removeIf(alias -> isTableColumn.test(alias) || definesColumn(select.getFrom(), alias, true));
+                .removeIf(alias -> isTableColumn.test(alias) || definesColumn(select.getFrom(), alias, true)
+                        || aliases.readsColumn(select.getFrom(), alias));
         if (aliases.columns.isEmpty()) {
             return;
         }
@@ -75,6 +87,17 @@ public final class ScalarAliases extends SqlBasicVisitor<@Nullable Void> {
         }
     }
 
+    /** Returns whether a user's table in a FROM clause has a column. */
+    private boolean readsColumn(@Nullable SqlNode from, String name) {
+        return switch (from) {
+            case SqlIdentifier table -> hasColumn.test(table, name);
+            case SqlJoin join -> readsColumn(join.getLeft(), name) || readsColumn(join.getRight(), name);
+            case SqlCall call when call.isA(Set.of(SqlKind.AS, SqlKind.SNAPSHOT)) && call.operandCount() == 2 ->
+                readsColumn(call.operand(0), name);
+            case null, default -> false;
+        };
+    }
+
     /** Returns whether an AS in the tree gives this name to a column. */
     private static boolean definesColumn(@Nullable SqlNode node, String name, boolean isTable) {
         if (node instanceof SqlJoin join) {
@@ -93,7 +116,15 @@ public final class ScalarAliases extends SqlBasicVisitor<@Nullable Void> {
         if (call.getKind() == SqlKind.AS || call.getKind() == SqlKind.DOT) {
             return call.operand(0).accept(this);
         }
-        return super.visit(call);
+        if (!(call instanceof SqlSelect select)) {
+            return super.visit(call);
+        }
+        // The columns of a subquery's tables hide the aliases.
+        Map<String, String> outer = Map.copyOf(columns);
+        columns.keySet().removeIf(alias -> readsColumn(select.getFrom(), alias));
+        super.visit(call);
+        columns.putAll(outer);
+        return null;
     }
 
     @Override

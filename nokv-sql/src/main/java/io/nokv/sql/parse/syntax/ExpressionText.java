@@ -1,23 +1,25 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.BareNames;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.HistoricalTable;
+import io.nokv.sql.pgcatalog.Identifiers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
+import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
 import org.jspecify.annotations.Nullable;
 
 /** The rewriting of an expression that is kept as text. */
 public final class ExpressionText {
-    private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_]*+");
-
     private ExpressionText() {}
 
     /** Returns the names that an expression without subqueries uses as columns, in lower case and without qualifiers. */
@@ -28,6 +30,23 @@ public final class ExpressionText {
 
     /** Removes the qualifiers of the columns in an expression without subqueries, and applies {@code rename} to their names. */
     public static String withColumns(String expression, UnaryOperator<String> rename) {
+        return replaced(expression, column -> {
+            String name = rename.apply(column.names.getLast());
+            return column.isSimple() && name.equals(column.getSimple()) ? null : quoted(name);
+        });
+    }
+
+    /**
+     * Spells the {@linkplain BareNames constants} of an expression so that no column can hide them. It leaves subqueries as they are.
+     *
+     * @param columns the lower-case names that do mean columns
+     */
+    public static String withConstants(String expression, List<String> columns) {
+        return replaced(expression, name -> columns.contains(name.names.getLast()) ? null : BareNames.constant(name));
+    }
+
+    /** @param replacement returns the new text of a name, or null to keep it */
+    private static String replaced(String expression, Function<SqlIdentifier, @Nullable String> replacement) {
         Map<Long, SqlIdentifier> columns = identifiers(expression);
         TokenStream in = new TokenStream(expression, () -> {});
         StringBuilder text = new StringBuilder();
@@ -43,28 +62,44 @@ public final class ExpressionText {
                 in.next();
                 last = in.next();
             }
-            String name = rename.apply(last.value());
-            text.append(expression, copied, first.start())
-                    .append(name.equals(last.value()) ? expression.substring(last.start(), last.end()) : quoted(name));
-            copied = last.end();
+            String name = replacement.apply(column);
+            if (name != null) {
+                // Without its quotes, the name could merge with an adjacent word.
+                boolean isQuoted = first.kind() == Token.Kind.QUOTED_NAME || last.kind() == Token.Kind.QUOTED_NAME;
+                text.append(expression, copied, first.start())
+                        .append(isQuoted && !name.startsWith("\"") ? CopyStatement.quoted(name) : name);
+                copied = last.end();
+            }
         }
         return text.append(expression, copied, expression.length()).toString();
     }
 
-    /** Omits the quotes if the name is read as a column without them. */
+    /** Omits the quotes if both NoKV and PostgreSQL read the name as a column without them. */
     private static String quoted(String name) {
-        boolean isPlain = PLAIN.matcher(name).matches() && !name.startsWith("current_") && !name.startsWith("local")
-                && !name.endsWith("user") && !Keywords.mayBeKeyword(name.toUpperCase(Locale.ROOT));
-        return isPlain ? name : CopyStatement.quoted(name);
+        return Keywords.mayBeKeyword(name.toUpperCase(Locale.ROOT))
+                ? CopyStatement.quoted(name)
+                : Identifiers.quote(name);
     }
 
+    /** Returns the names that may be columns, by their position. */
     private static Map<Long, SqlIdentifier> identifiers(String expression) {
         Map<Long, SqlIdentifier> found = new HashMap<>();
         StatementParser.expression(expression).accept(new SqlBasicVisitor<@Nullable Void>() {
             @Override
             public @Nullable Void visit(SqlIdentifier name) {
-                found.put(start(name.getParserPosition()), name);
+                if (!BareNames.isKeyword(name) && !name.isStar()) {
+                    found.put(start(name.getParserPosition()), name);
+                }
                 return null;
+            }
+
+            @Override
+            public @Nullable Void visit(SqlCall call) {
+                if (call.getKind() == SqlKind.ARGUMENT_ASSIGNMENT || call.getKind() == SqlKind.DOT) {
+                    // The second operand names a parameter or a field.
+                    return call.operand(0).accept(this);
+                }
+                return call.isA(SqlKind.QUERY) ? null : super.visit(call);
             }
         });
         return found;

@@ -148,9 +148,6 @@ final class OperandParser {
             case "CASE" -> conditional();
             case "ALL" -> throw in.error("an expression");
             case "LEFT", "RIGHT", "SOME" -> parenthesis ? functions.call(in.label()) : columnOrCall();
-            case "UNKNOWN" -> in.is(1, ".") || types.isLiteral()
-                    ? columnOrCall()
-                    : SqlLiteral.createUnknown(in.next().position());
             case "ARRAY" -> parenthesis || in.is(1, "[") || in.peek(1).kind() == Token.Kind.STRING
                     ? array()
                     : columnOrCall();

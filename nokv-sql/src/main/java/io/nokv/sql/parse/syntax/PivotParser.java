@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.WrappedRows;
 import java.util.List;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlJoin;
@@ -65,7 +66,7 @@ final class PivotParser {
     }
 
     private SqlNodeList tuple() {
-        SqlCall row = queries.row(false);
+        SqlCall row = WrappedRows.unwrapped(queries.row(false));
         return new SqlNodeList(row.getOperandList(), row.getParserPosition());
     }
 

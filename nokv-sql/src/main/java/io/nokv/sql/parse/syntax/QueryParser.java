@@ -6,6 +6,7 @@ import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.MaterializedName;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.WrappedRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -263,9 +264,9 @@ final class QueryParser {
         boolean wrapped = in.isAhead("ROW", "(");
         List<SqlNode> values = in.list(() -> defaults && in.is("DEFAULT") ? valueOrDefault() : queryOrExpression());
         in.expect(")");
-        return wrapped && values.size() == 1 && values.getFirst().getKind() == SqlKind.ROW
-                ? (SqlCall) values.getFirst()
-                : SqlStdOperatorTable.ROW.createCall(in.span(start), values);
+        SqlCall row = SqlStdOperatorTable.ROW.createCall(in.span(start), values);
+        // No column of a table can store a row value.
+        return wrapped && defaults ? WrappedRows.unwrapped(row) : row;
     }
 
     SqlNode valueOrDefault() {

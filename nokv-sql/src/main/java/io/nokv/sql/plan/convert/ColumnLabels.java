@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.sql.SqlBasicCall;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOrderBy;
@@ -32,7 +33,10 @@ public final class ColumnLabels {
         for (int i = 0; i < columns.size(); i++) {
             Column column = columns.get(i);
             if (column.label().startsWith(ColumnName.UNNAMED)) {
-                String label = items.size() == columns.size() ? ColumnName.of(items.get(i)) : null;
+                // An identifier that has not named its column is the literal UNKNOWN.
+                String label = items.size() == columns.size() && !(items.get(i) instanceof SqlIdentifier)
+                        ? ColumnName.of(items.get(i))
+                        : null;
                 column = column.withLabel(label == null ? "column" + (i + 1) : label);
                 if (!taken.add(column.label())) {
                     column = column.withLabel(column.label() + "_" + (i + 1));

@@ -186,7 +186,7 @@ final class EverydayStatementsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"changes-in-with", "merge", "temporary-tables", "aggregates", "jobs", "values",
-            "less-common"})
+            "less-common", "names", "conversions"})
     void statementsMeanWhatTheyMeanInPostgres(String script) throws IOException {
         List<String> differences = new ArrayList<>();
         for (String line : linesOf(script)) {
