@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
@@ -27,14 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random histories of DDL, changes, queries, transactions and savepoints on permanent tables give PostgreSQL's rows, command tags, SQLSTATEs and
- * catalogs. {@code -Dnokv.histories=N} runs that many, and {@code -Dnokv.history=SEED} only one.
+ * catalogs. {@code -Dnokv.histories=N} runs that many, {@code -Dnokv.seconds=N} runs for that long, and {@code -Dnokv.history=SEED} only one.
  */
 @Tag(Tier.SYSTEM)
 final class RandomTablesTest {
     private static final int STEPS = 120;
-    private static final String OURS = " IN ('" + String.join("', '", TableStatements.TABLES) + "')";
+    private static final String OURS = " IN (SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace AND relkind = 'r' AND relname NOT IN (%s))";
     private static final String COLUMNS = "SELECT table_name, column_name, data_type, character_maximum_length, numeric_scale, is_nullable,"
-            + " column_default IS NULL FROM information_schema.columns WHERE table_name" + OURS
+            + " column_default IS NULL FROM information_schema.columns WHERE table_schema = 'nokv' AND table_name"
+            + OURS
             + " ORDER BY table_name, ordinal_position";
     private static final String INDEXES = "SELECT indexname, tablename, indexdef FROM pg_indexes WHERE tablename" + OURS
             + " ORDER BY 1";
@@ -49,6 +52,9 @@ final class RandomTablesTest {
     private final List<String> log = new ArrayList<>();
     private WireClient postgres;
     private WireClient nokv;
+    /** The names of NoKV's built-in tables, as a list of literals. */
+    private String builtIn;
+    private RandomNames names;
 
     @Test
     void historiesMeanWhatTheyMeanInPostgres(@TempDir Path directory) throws IOException {
@@ -79,14 +85,34 @@ final class RandomTablesTest {
         Long only = Long.getLong("nokv.history");
         List<String> differences = new ArrayList<>();
         int histories = only != null ? 1 : Integer.getInteger("nokv.histories", Tier.size(8, 100));
-        for (int i = 0; i < histories; i++) {
+        long seconds = only != null ? 0 : Long.getLong("nokv.seconds", 0);
+        long end = System.nanoTime() + seconds * 1_000_000_000L;
+        builtIn = String.join(", ",
+                words(nokv, "SELECT quote_literal(relname) FROM pg_class WHERE relnamespace = 'nokv'::regnamespace"));
+        List<String> keywords = words(postgres,
+                "SELECT word FROM pg_get_keywords() WHERE word NOT IN (" + builtIn + ")");
+        Set<String> restricted = Set.copyOf(words(postgres, "SELECT word FROM pg_get_keywords() WHERE catcode <> 'U'"));
+        // PostgreSQL shortens the name of a constraint that it derives from long names.
+        List<String> functions = words(nokv, "SELECT DISTINCT proname FROM pg_proc WHERE length(proname) < 25"
+                + " AND proname NOT IN (SELECT relname FROM pg_class)");
+        // NoKV quotes names as PostgreSQL 15 does, and the reference has more keywords.
+        Set<String> newer = new HashSet<>(restricted);
+        words(nokv, "SELECT word FROM pg_get_keywords()").forEach(newer::remove);
+        keywords.removeAll(newer);
+        functions.removeAll(newer);
+        for (int i = 0; seconds > 0 ? System.nanoTime() - end < 0 : i < histories; i++) {
             long seed = only != null ? only : random.nextLong();
+            Random ofHistory = new Random(seed);
+            names = new RandomNames(ofHistory, keywords, restricted, functions);
+            TableStatements statements = new TableStatements(ofHistory, names);
             try {
-                compareHistory(new Random(seed));
+                compareHistory(ofHistory, statements);
             } catch (AssertionError e) {
                 System.out.println("the statements of history " + seed + ":\n" + String.join(";\n", log));
                 differences.add(e.getMessage() + "\n  run only this history with -Dnokv.history=" + seed);
             }
+            compare("ROLLBACK");
+            compare("DROP TABLE IF EXISTS " + String.join(", ", statements.tableNames()));
         }
         System.out.println(counts);
         assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
@@ -95,11 +121,19 @@ final class RandomTablesTest {
                 counts::toString);
     }
 
-    private void compareHistory(Random random) {
-        compare("ROLLBACK");
-        compare("DROP TABLE IF EXISTS " + String.join(", ", TableStatements.TABLES));
+    private static List<String> words(WireClient client, String query) {
+        try {
+            client.send(query, List.of(), false);
+            Result result = client.receive();
+            assertTrue(!result.failed(), result::toString);
+            return result.rows().stream().map(List::getFirst).sorted().collect(Collectors.toCollection(ArrayList::new));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void compareHistory(Random random, TableStatements statements) {
         log.clear();
-        TableStatements statements = new TableStatements(random);
         boolean inBlock = false;
         for (int step = 0; step < STEPS; step++) {
             int choice = random.nextInt(40);
@@ -138,15 +172,18 @@ final class RandomTablesTest {
 
     /** Compares the catalogs and all rows, and passes the definitions to the generator. */
     private void compareEverything(TableStatements statements) {
-        Map<String, List<String>> tables = catalog(COLUMNS).stream().collect(Collectors.groupingBy(List::getFirst,
-                TreeMap::new, Collectors.mapping(row -> row.get(1), Collectors.toList())));
-        statements.define(tables, catalog(INDEXES).stream().map(List::getFirst).toList(),
-                catalog(CONSTRAINTS).stream().map(row -> row.getFirst() + " " + row.get(1)).distinct().toList());
+        Map<String, List<String>> tables = catalog(COLUMNS).stream()
+                .collect(Collectors.groupingBy(row -> names.spelled(row.getFirst()),
+                        TreeMap::new, Collectors.mapping(row -> names.spelled(row.get(1)), Collectors.toList())));
+        statements.define(tables, catalog(INDEXES).stream().map(List::getFirst).map(names::spelled).toList(),
+                catalog(CONSTRAINTS).stream().map(
+                        row -> new TableStatements.Constraint(names.spelled(row.getFirst()), names.spelled(row.get(1))))
+                        .distinct().toList());
         tables.keySet().forEach(table -> compare("TABLE " + table));
     }
 
     private List<List<String>> catalog(String query) {
-        List<List<String>> rows = compare(new Generated(query, true, true)).rows();
+        List<List<String>> rows = compare(new Generated(query.formatted(builtIn), true, true)).rows();
         log.removeLast();
         return rows;
     }
