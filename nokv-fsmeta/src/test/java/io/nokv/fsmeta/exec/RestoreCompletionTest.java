@@ -241,6 +241,8 @@ class RestoreCompletionTest {
             restore(c.fs);
             c.fs.unlink(ROOT, "f");
             c.fs.reopen();
+            // This waits for the collector's first pass, which could otherwise mistake the advance of the manual clock for a step.
+            assertEquals(Set.of(), c.drain());
 
             assertEquals(Set.of(), c.expire());
             assertEquals(List.of(MOUNT), BlobOwners.unconfirmed(c.fs.runner.latest()));

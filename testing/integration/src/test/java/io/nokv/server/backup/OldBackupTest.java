@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup that is restored or queried 60 days later, when everything in it is overdue. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class OldBackupTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
@@ -240,7 +240,6 @@ final class OldBackupTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void sqlReadsTheBackupOfAPostgresStore() throws IOException {
         Path file = Files.writeString(directory.resolve("nokv.json"), "{\"data\": \"" + path("data")
                 + "\", \"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\"}}");
