@@ -749,16 +749,22 @@ class DirectoryEvent(_message.Message):
     def __init__(self, cursor: _Optional[int] = ..., version: _Optional[int] = ..., kind: _Optional[_Union[DirectoryEvent.Kind, str]] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., inode: _Optional[int] = ..., other_parent: _Optional[int] = ..., other_name: _Optional[bytes] = ...) -> None: ...
 
 class DraftConflict(_message.Message):
-    __slots__ = ["changed_path", "draft", "origin", "path"]
+    __slots__ = ["changed_path", "draft", "duplicated", "origin", "path", "path_in_draft", "path_in_origin"]
     CHANGED_PATH_FIELD_NUMBER: _ClassVar[int]
     DRAFT_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATED_FIELD_NUMBER: _ClassVar[int]
     ORIGIN_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
+    PATH_IN_DRAFT_FIELD_NUMBER: _ClassVar[int]
+    PATH_IN_ORIGIN_FIELD_NUMBER: _ClassVar[int]
     changed_path: bytes
     draft: SnapshotDifference.Kind
+    duplicated: bool
     origin: SnapshotDifference.Kind
     path: bytes
-    def __init__(self, path: _Optional[bytes] = ..., draft: _Optional[_Union[SnapshotDifference.Kind, str]] = ..., origin: _Optional[_Union[SnapshotDifference.Kind, str]] = ..., changed_path: _Optional[bytes] = ...) -> None: ...
+    path_in_draft: bytes
+    path_in_origin: bytes
+    def __init__(self, path: _Optional[bytes] = ..., draft: _Optional[_Union[SnapshotDifference.Kind, str]] = ..., origin: _Optional[_Union[SnapshotDifference.Kind, str]] = ..., changed_path: _Optional[bytes] = ..., path_in_draft: _Optional[bytes] = ..., path_in_origin: _Optional[bytes] = ..., duplicated: bool = ...) -> None: ...
 
 class DraftDetails(_message.Message):
     __slots__ = ["base_version", "created_at_ms", "inode", "mount", "origin"]
@@ -1267,6 +1273,31 @@ class ListMountsResponse(_message.Message):
     mounts: _containers.RepeatedCompositeFieldContainer[MountInfo]
     def __init__(self, mounts: _Optional[_Iterable[_Union[MountInfo, _Mapping]]] = ...) -> None: ...
 
+class ListOwnedObjectsRequest(_message.Message):
+    __slots__ = ["directory", "mount", "version"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class ListOwnedObjectsResponse(_message.Message):
+    __slots__ = ["kinds"]
+    class OfKind(_message.Message):
+        __slots__ = ["count", "kind", "names"]
+        COUNT_FIELD_NUMBER: _ClassVar[int]
+        KIND_FIELD_NUMBER: _ClassVar[int]
+        NAMES_FIELD_NUMBER: _ClassVar[int]
+        count: int
+        kind: str
+        names: _containers.RepeatedScalarFieldContainer[str]
+        def __init__(self, kind: _Optional[str] = ..., count: _Optional[int] = ..., names: _Optional[_Iterable[str]] = ...) -> None: ...
+    KINDS_FIELD_NUMBER: _ClassVar[int]
+    kinds: _containers.RepeatedCompositeFieldContainer[ListOwnedObjectsResponse.OfKind]
+    def __init__(self, kinds: _Optional[_Iterable[_Union[ListOwnedObjectsResponse.OfKind, _Mapping]]] = ...) -> None: ...
+
 class ListPathRequest(_message.Message):
     __slots__ = ["du", "list_subtree", "path", "read_dir", "read_dir_plus"]
     DU_FIELD_NUMBER: _ClassVar[int]
@@ -1609,12 +1640,13 @@ class NarrowSnapshotRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ...) -> None: ...
 
 class NewInodeSpec(_message.Message):
-    __slots__ = ["facts", "gid", "inherit_group", "mode", "rdev", "size", "target", "times", "type", "uid"]
+    __slots__ = ["facts", "gid", "inherit_group", "mode", "rdev", "restored_inode", "size", "target", "times", "type", "uid"]
     FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
     MODE_FIELD_NUMBER: _ClassVar[int]
     RDEV_FIELD_NUMBER: _ClassVar[int]
+    RESTORED_INODE_FIELD_NUMBER: _ClassVar[int]
     SIZE_FIELD_NUMBER: _ClassVar[int]
     TARGET_FIELD_NUMBER: _ClassVar[int]
     TIMES_FIELD_NUMBER: _ClassVar[int]
@@ -1625,12 +1657,13 @@ class NewInodeSpec(_message.Message):
     inherit_group: bool
     mode: int
     rdev: int
+    restored_inode: int
     size: int
     target: bytes
     times: InodeTimes
     type: InodeType
     uid: int
-    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ...) -> None: ...
+    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., restored_inode: _Optional[int] = ...) -> None: ...
 
 class OpenRequest(_message.Message):
     __slots__ = ["inode", "mount", "request_id", "session"]
@@ -1660,7 +1693,7 @@ class PathSpec(_message.Message):
     def __init__(self, path: _Optional[bytes] = ..., start: _Optional[int] = ..., symlinks: _Optional[_Union[PathSpec.Symlinks, str]] = ...) -> None: ...
 
 class PipelineCall(_message.Message):
-    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "find_by_xattr", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_consumers", "list_drafts", "list_holds", "list_indexes", "list_mounts", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "measure_snapshot_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
+    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "find_by_xattr", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_consumers", "list_drafts", "list_holds", "list_indexes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "measure_snapshot_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
     ABORT_UPLOADS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGE_BLOBS_FIELD_NUMBER: _ClassVar[int]
     APPLY_FIELD_NUMBER: _ClassVar[int]
@@ -1711,6 +1744,7 @@ class PipelineCall(_message.Message):
     LIST_HOLDS_FIELD_NUMBER: _ClassVar[int]
     LIST_INDEXES_FIELD_NUMBER: _ClassVar[int]
     LIST_MOUNTS_FIELD_NUMBER: _ClassVar[int]
+    LIST_OWNED_OBJECTS_FIELD_NUMBER: _ClassVar[int]
     LIST_PATH_FIELD_NUMBER: _ClassVar[int]
     LIST_QUOTAS_FIELD_NUMBER: _ClassVar[int]
     LIST_RELEASED_BLOBS_FIELD_NUMBER: _ClassVar[int]
@@ -1744,6 +1778,7 @@ class PipelineCall(_message.Message):
     RENEW_SESSION_FIELD_NUMBER: _ClassVar[int]
     RENEW_UPLOADS_FIELD_NUMBER: _ClassVar[int]
     RESOLVE_VERSION_FIELD_NUMBER: _ClassVar[int]
+    RESTORE_MOUNT_FIELD_NUMBER: _ClassVar[int]
     RESTORE_TABLES_FIELD_NUMBER: _ClassVar[int]
     RETIRE_MOUNT_FIELD_NUMBER: _ClassVar[int]
     RETIRE_SNAPSHOT_SUBTREE_FIELD_NUMBER: _ClassVar[int]
@@ -1813,6 +1848,7 @@ class PipelineCall(_message.Message):
     list_holds: ListHoldsRequest
     list_indexes: ListIndexesRequest
     list_mounts: ListMountsRequest
+    list_owned_objects: ListOwnedObjectsRequest
     list_path: ListPathRequest
     list_quotas: ListQuotasRequest
     list_released_blobs: ListReleasedBlobsRequest
@@ -1846,6 +1882,7 @@ class PipelineCall(_message.Message):
     renew_session: RenewSessionRequest
     renew_uploads: RenewUploadsRequest
     resolve_version: ResolveVersionRequest
+    restore_mount: RestoreMountRequest
     restore_tables: RestoreTablesRequest
     retire_mount: RetireMountRequest
     retire_snapshot_subtree: RetireSnapshotSubtreeRequest
@@ -1865,7 +1902,7 @@ class PipelineCall(_message.Message):
     transact: TransactRequest
     unlink: UnlinkRequest
     write_content: WriteContentRequest
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
 
 class PipelineError(_message.Message):
     __slots__ = ["code", "message", "reason", "region_unavailable", "retryable", "step"]
@@ -1884,7 +1921,7 @@ class PipelineError(_message.Message):
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retryable: bool = ..., step: _Optional[int] = ..., region_unavailable: bool = ...) -> None: ...
 
 class PipelineReply(_message.Message):
-    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_ownership", "blob_states", "blobs", "changes", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "index", "indexes", "journal", "list_path", "lookup", "mount", "mounts", "mutation", "quota", "quotas", "read_dir", "read_dir_plus", "read_version", "released_blobs", "resolved_version", "restored_tables", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stat", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
+    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_ownership", "blob_states", "blobs", "changes", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "index", "indexes", "journal", "list_path", "lookup", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_version", "released_blobs", "resolved_version", "restored_mount", "restored_tables", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stat", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
     AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
     AUTHORITY_FIELD_NUMBER: _ClassVar[int]
     BATCH_GET_ATTR_FIELD_NUMBER: _ClassVar[int]
@@ -1916,6 +1953,7 @@ class PipelineReply(_message.Message):
     MOUNTS_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     MUTATION_FIELD_NUMBER: _ClassVar[int]
+    OWNED_OBJECTS_FIELD_NUMBER: _ClassVar[int]
     QUOTAS_FIELD_NUMBER: _ClassVar[int]
     QUOTA_FIELD_NUMBER: _ClassVar[int]
     READ_DIR_FIELD_NUMBER: _ClassVar[int]
@@ -1923,6 +1961,7 @@ class PipelineReply(_message.Message):
     READ_VERSION_FIELD_NUMBER: _ClassVar[int]
     RELEASED_BLOBS_FIELD_NUMBER: _ClassVar[int]
     RESOLVED_VERSION_FIELD_NUMBER: _ClassVar[int]
+    RESTORED_MOUNT_FIELD_NUMBER: _ClassVar[int]
     RESTORED_TABLES_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
     SESSION_FIELD_NUMBER: _ClassVar[int]
@@ -1973,6 +2012,7 @@ class PipelineReply(_message.Message):
     mount: MountInfo
     mounts: ListMountsResponse
     mutation: MutationResponse
+    owned_objects: ListOwnedObjectsResponse
     quota: QuotaInfo
     quotas: ListQuotasResponse
     read_dir: ReadDirResponse
@@ -1980,6 +2020,7 @@ class PipelineReply(_message.Message):
     read_version: GetReadVersionResponse
     released_blobs: ListReleasedBlobsResponse
     resolved_version: ResolveVersionResponse
+    restored_mount: RestoreMountResponse
     restored_tables: RestoreTablesResponse
     session: SessionInfo
     sessions: ListSessionsResponse
@@ -1999,7 +2040,7 @@ class PipelineReply(_message.Message):
     uploads: UploadsResponse
     xattr: GetXattrResponse
     xattrs: ListXattrsResponse
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
 
 class PipelineRequest(_message.Message):
     __slots__ = ["calls", "horizon"]
@@ -2221,22 +2262,136 @@ class RequireRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., condition: _Optional[_Union[EntryCondition, _Mapping]] = ...) -> None: ...
 
 class ResolveVersionRequest(_message.Message):
-    __slots__ = ["mount", "name", "path"]
+    __slots__ = ["mount", "name", "path", "resolve_path"]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
+    RESOLVE_PATH_FIELD_NUMBER: _ClassVar[int]
     mount: str
     name: str
     path: PathSpec
-    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ...) -> None: ...
+    resolve_path: bool
+    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ..., resolve_path: bool = ...) -> None: ...
 
 class ResolveVersionResponse(_message.Message):
-    __slots__ = ["snapshot", "version"]
+    __slots__ = ["children", "path", "snapshot", "version"]
+    CHILDREN_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
     SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    children: _containers.RepeatedScalarFieldContainer[bytes]
+    path: bytes
     snapshot: SnapshotDetails
     version: int
-    def __init__(self, version: _Optional[int] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ...) -> None: ...
+    def __init__(self, version: _Optional[int] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., path: _Optional[bytes] = ..., children: _Optional[_Iterable[bytes]] = ...) -> None: ...
+
+class RestoreMountRequest(_message.Message):
+    __slots__ = ["begin", "check", "finish", "grant", "index", "mount", "reserve_table_ids", "schedule", "view"]
+    class AddGrant(_message.Message):
+        __slots__ = ["directory", "grantee", "write"]
+        DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+        GRANTEE_FIELD_NUMBER: _ClassVar[int]
+        WRITE_FIELD_NUMBER: _ClassVar[int]
+        directory: int
+        grantee: str
+        write: bool
+        def __init__(self, directory: _Optional[int] = ..., grantee: _Optional[str] = ..., write: bool = ...) -> None: ...
+    class AddIndex(_message.Message):
+        __slots__ = ["keys", "name", "table"]
+        KEYS_FIELD_NUMBER: _ClassVar[int]
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        TABLE_FIELD_NUMBER: _ClassVar[int]
+        keys: _containers.RepeatedCompositeFieldContainer[RestoreMountRequest.IndexKey]
+        name: str
+        table: str
+        def __init__(self, name: _Optional[str] = ..., table: _Optional[str] = ..., keys: _Optional[_Iterable[_Union[RestoreMountRequest.IndexKey, _Mapping]]] = ...) -> None: ...
+    class AddSchedule(_message.Message):
+        __slots__ = ["daily", "directory", "hourly", "owner", "weekly"]
+        DAILY_FIELD_NUMBER: _ClassVar[int]
+        DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+        HOURLY_FIELD_NUMBER: _ClassVar[int]
+        OWNER_FIELD_NUMBER: _ClassVar[int]
+        WEEKLY_FIELD_NUMBER: _ClassVar[int]
+        daily: int
+        directory: int
+        hourly: int
+        owner: str
+        weekly: int
+        def __init__(self, directory: _Optional[int] = ..., hourly: _Optional[int] = ..., daily: _Optional[int] = ..., weekly: _Optional[int] = ..., owner: _Optional[str] = ...) -> None: ...
+    class AddView(_message.Message):
+        __slots__ = ["columns", "name", "owner", "query", "readers"]
+        COLUMNS_FIELD_NUMBER: _ClassVar[int]
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        OWNER_FIELD_NUMBER: _ClassVar[int]
+        QUERY_FIELD_NUMBER: _ClassVar[int]
+        READERS_FIELD_NUMBER: _ClassVar[int]
+        columns: _containers.RepeatedCompositeFieldContainer[RestoreMountRequest.ViewColumn]
+        name: str
+        owner: str
+        query: str
+        readers: _containers.RepeatedScalarFieldContainer[str]
+        def __init__(self, name: _Optional[str] = ..., query: _Optional[str] = ..., columns: _Optional[_Iterable[_Union[RestoreMountRequest.ViewColumn, _Mapping]]] = ..., owner: _Optional[str] = ..., readers: _Optional[_Iterable[str]] = ...) -> None: ...
+    class Begin(_message.Message):
+        __slots__ = ["fence", "file_end", "input"]
+        FENCE_FIELD_NUMBER: _ClassVar[int]
+        FILE_END_FIELD_NUMBER: _ClassVar[int]
+        INPUT_FIELD_NUMBER: _ClassVar[int]
+        fence: bytes
+        file_end: int
+        input: str
+        def __init__(self, input: _Optional[str] = ..., fence: _Optional[bytes] = ..., file_end: _Optional[int] = ...) -> None: ...
+    class Check(_message.Message):
+        __slots__ = ["bytes", "input", "names", "tables"]
+        BYTES_FIELD_NUMBER: _ClassVar[int]
+        INPUT_FIELD_NUMBER: _ClassVar[int]
+        NAMES_FIELD_NUMBER: _ClassVar[int]
+        TABLES_FIELD_NUMBER: _ClassVar[int]
+        bytes: int
+        input: str
+        names: _containers.RepeatedScalarFieldContainer[str]
+        tables: int
+        def __init__(self, input: _Optional[str] = ..., names: _Optional[_Iterable[str]] = ..., tables: _Optional[int] = ..., bytes: _Optional[int] = ...) -> None: ...
+    class IndexKey(_message.Message):
+        __slots__ = ["column", "descending"]
+        COLUMN_FIELD_NUMBER: _ClassVar[int]
+        DESCENDING_FIELD_NUMBER: _ClassVar[int]
+        column: str
+        descending: bool
+        def __init__(self, column: _Optional[str] = ..., descending: bool = ...) -> None: ...
+    class ViewColumn(_message.Message):
+        __slots__ = ["name", "type"]
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        TYPE_FIELD_NUMBER: _ClassVar[int]
+        name: str
+        type: str
+        def __init__(self, name: _Optional[str] = ..., type: _Optional[str] = ...) -> None: ...
+    BEGIN_FIELD_NUMBER: _ClassVar[int]
+    CHECK_FIELD_NUMBER: _ClassVar[int]
+    FINISH_FIELD_NUMBER: _ClassVar[int]
+    GRANT_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    RESERVE_TABLE_IDS_FIELD_NUMBER: _ClassVar[int]
+    SCHEDULE_FIELD_NUMBER: _ClassVar[int]
+    VIEW_FIELD_NUMBER: _ClassVar[int]
+    begin: RestoreMountRequest.Begin
+    check: RestoreMountRequest.Check
+    finish: bool
+    grant: RestoreMountRequest.AddGrant
+    index: RestoreMountRequest.AddIndex
+    mount: str
+    reserve_table_ids: int
+    schedule: RestoreMountRequest.AddSchedule
+    view: RestoreMountRequest.AddView
+    def __init__(self, mount: _Optional[str] = ..., check: _Optional[_Union[RestoreMountRequest.Check, _Mapping]] = ..., begin: _Optional[_Union[RestoreMountRequest.Begin, _Mapping]] = ..., reserve_table_ids: _Optional[int] = ..., view: _Optional[_Union[RestoreMountRequest.AddView, _Mapping]] = ..., index: _Optional[_Union[RestoreMountRequest.AddIndex, _Mapping]] = ..., schedule: _Optional[_Union[RestoreMountRequest.AddSchedule, _Mapping]] = ..., grant: _Optional[_Union[RestoreMountRequest.AddGrant, _Mapping]] = ..., finish: bool = ...) -> None: ...
+
+class RestoreMountResponse(_message.Message):
+    __slots__ = ["names", "number"]
+    NAMES_FIELD_NUMBER: _ClassVar[int]
+    NUMBER_FIELD_NUMBER: _ClassVar[int]
+    names: _containers.RepeatedScalarFieldContainer[str]
+    number: int
+    def __init__(self, number: _Optional[int] = ..., names: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class RestoreSubtreeRequest(_message.Message):
     __slots__ = ["directory", "from_itself", "missing_files", "mount", "version"]

@@ -320,6 +320,16 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesResponse.FromString,
                 )
+        self.RestoreMount = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/RestoreMount',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreMountRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreMountResponse.FromString,
+                )
+        self.ListOwnedObjects = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ListOwnedObjects',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListOwnedObjectsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListOwnedObjectsResponse.FromString,
+                )
         self.ChangeAuthority = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/ChangeAuthority',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ChangeAuthorityRequest.SerializeToString,
@@ -1014,6 +1024,22 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def RestoreMount(self, request, context):
+        """Runs one of the other steps of a partial restore. It requires a superuser.
+        Errors: ALREADY_EXISTS, QUOTA_EXCEEDED, INVALID_NAME, TOO_LARGE, NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListOwnedObjects(self, request, context):
+        """Counts the grants, snapshots, tables and other objects of a tree or a mount. It requires a superuser.
+        Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def ChangeAuthority(self, request, context):
         """Acquires, hands over or releases the exclusive right to change a subtree. Errors: FENCED if the caller is not entitled to the
         action, NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED, TOO_LARGE (more than 256 authorities in a mount).
@@ -1691,6 +1717,16 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.RestoreTables,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesResponse.SerializeToString,
+            ),
+            'RestoreMount': grpc.unary_unary_rpc_method_handler(
+                    servicer.RestoreMount,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreMountRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreMountResponse.SerializeToString,
+            ),
+            'ListOwnedObjects': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListOwnedObjects,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListOwnedObjectsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListOwnedObjectsResponse.SerializeToString,
             ),
             'ChangeAuthority': grpc.unary_unary_rpc_method_handler(
                     servicer.ChangeAuthority,
@@ -2967,6 +3003,40 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/RestoreTables',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreTablesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def RestoreMount(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/RestoreMount',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreMountRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RestoreMountResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListOwnedObjects(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListOwnedObjects',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListOwnedObjectsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListOwnedObjectsResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -3,92 +3,113 @@ package io.nokv.server.trees;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
+import io.nokv.server.backup.BackupMount;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a mount refer to the blobs of another mount, of the same or another database. Both then share the blobs, so no bytes are copied. Used once. */
 final class BlobTransfer {
-    private final Namespace from;
-    private final Namespace to;
-    private final Mount source;
-    private final String name;
-    private final @Nullable Mount target;
+    private final RestoreTarget target;
+    private final String owner;
+    private final MountStorage storage;
+    private final MountStorage targetStorage;
+    private final boolean isNew;
+    private final boolean isOriginal;
     /** Null if the target database has the original mount, which rejects the blobs that it has released. */
     private final @Nullable BlobPresence presence;
     private final Set<BlobId> batch = new LinkedHashSet<>();
-    private boolean shares;
+    private boolean hasBlobs;
 
-    BlobTransfer(MountContents contents, Namespace to, String toMount, Consumer<String> warnings) {
-        this.from = contents.namespace();
-        this.to = to;
-        this.source = from.mount(contents.mount());
-        this.name = toMount;
-        List<Mount> mounts = to.mounts();
-        this.target = mounts.stream().filter(mount -> mount.name().equals(toMount)).findFirst().orElse(null);
-        String owner = from.contents().ownership(source.name()).owner();
-        boolean hasOriginal = mounts.stream().anyMatch(mount -> mount.state() != Mount.State.RETIRED
+    BlobTransfer(BackupMount source, MountContents contents, RestoreTarget target) {
+        this.target = target;
+        this.owner = source.namespace().contents().ownership(source.name()).owner();
+        this.storage = source.namespace().mount(source.name()).storage();
+        Optional<Mount> existing = target.find();
+        this.targetStorage = existing.map(Mount::storage).orElse(MountStorage.NONE);
+        this.isNew = existing.isEmpty();
+        this.isOriginal = existing.filter(source::isOriginal).isPresent();
+        boolean hasOriginal = target.namespace.mounts().stream().anyMatch(mount -> mount.state() != Mount.State.RETIRED
                 && owner.equals(mount.name() + "-" + mount.registeredAtMillis()));
-        this.presence = hasOriginal ? null : new BlobPresence(contents, toMount, warnings);
+        this.presence = hasOriginal ? null : new BlobPresence(contents, target.mount, target::warn);
     }
 
-    /** Adopts the blobs of a file. If the copy fails, the adoptions expire. */
-    void add(@Nullable Content content) {
-        boolean isSource = target != null && name.equals(source.name())
-                && target.registeredAtMillis() == source.registeredAtMillis();
-        for (Extent extent : content == null || isSource ? List.<Extent>of() : content.extents()) {
+    /** Checks the blobs of a file, and writes nothing. */
+    void check(@Nullable Content content) {
+        add(content, this::requirePresent);
+    }
+
+    void finishCheck() {
+        flush(this::requirePresent);
+        String store = targetStorage.blobStore();
+        if (hasBlobs && !store.isEmpty() && !storage.blobStore().isEmpty() && !store.equals(storage.blobStore())) {
+            throw new NamespaceException(Reason.BLOB_NOT_FOUND,
+                    "cannot restore files with blobs into mount " + target.mount
+                            + ": its blob store is " + store + ", but the blobs are in " + storage.blobStore()
+                            + "; use a new mount");
+        }
+    }
+
+    private void requirePresent(List<BlobId> blobs) {
+        hasBlobs = true;
+        if (presence != null) {
+            presence.require(blobs);
+        }
+    }
+
+    /**
+     * Adopts the checked blobs. If the copy fails, the adoptions expire. A mount that is new or needs the storage settings gets them too.
+     *
+     * @param isRoot whether all files of the mount are restored. A warning then names storage settings that are not copied
+     * @param contents passes the content of each file to its argument
+     */
+    void adopt(boolean isRoot, Consumer<Consumer<@Nullable Content>> contents) {
+        Contents to = target.namespace.contents();
+        MountStorage wanted = targetStorage;
+        if (hasBlobs || (isNew && !storage.equals(MountStorage.NONE))) {
+            to.shareBlobs(target.mount, owner);
+            wanted = wanted.equals(MountStorage.NONE)
+                    ? storage
+                    : wanted.blobStore().isEmpty() ? wanted.withBlobStore(storage.blobStore()) : wanted;
+        }
+        if (!wanted.equals(targetStorage)) {
+            to.setStorage(target.mount, wanted);
+        }
+        if (isRoot && !storage.equals(MountStorage.NONE) && !storage.equals(wanted)) {
+            target.leftBehind("the " + OwnedKind.STORAGE.noun(1),
+                    "mount " + target.mount + " keeps its own, which nokv mount set-storage changes");
+        }
+        if (hasBlobs) {
+            Consumer<List<BlobId>> adoption = blobs -> to.adoptBlobs(target.mount, blobs, Uploads.MAX_LEASE_MILLIS);
+            contents.accept(content -> add(content, adoption));
+            flush(adoption);
+        }
+    }
+
+    private void add(@Nullable Content content, Consumer<List<BlobId>> action) {
+        for (Extent extent : content == null || isOriginal ? List.<Extent>of() : content.extents()) {
             batch.add(extent.blob());
             if (batch.size() == Uploads.MAX_BLOBS) {
-                adopt();
+                flush(action);
             }
         }
     }
 
-    /** Adopts the remaining blobs. A new mount also gets the storage settings of the source. */
-    void finish() {
+    private void flush(Consumer<List<BlobId>> action) {
         if (!batch.isEmpty()) {
-            adopt();
-        } else if (target == null && !source.storage().equals(MountStorage.NONE)) {
-            share();
+            action.accept(List.copyOf(batch));
+            batch.clear();
         }
-    }
-
-    private void adopt() {
-        if (presence != null) {
-            presence.require(List.copyOf(batch));
-        }
-        share();
-        to.contents().adoptBlobs(name, List.copyOf(batch), Uploads.MAX_LEASE_MILLIS);
-        batch.clear();
-    }
-
-    private void share() {
-        if (shares) {
-            return;
-        }
-        MountStorage storage = (target == null ? to.registerMount(name) : target).storage();
-        String store = source.storage().blobStore();
-        if (!storage.blobStore().isEmpty() && !store.isEmpty() && !storage.blobStore().equals(store)) {
-            throw new NamespaceException(Reason.BLOB_NOT_FOUND,
-                    "cannot restore files with blobs into mount " + name + ": its blob store is "
-                            + storage.blobStore() + ", but the blobs are in " + store + "; use a new mount");
-        }
-        to.contents().shareBlobs(name, from.contents().ownership(source.name()).owner());
-        MountStorage wanted = storage.equals(MountStorage.NONE)
-                ? source.storage()
-                : storage.blobStore().isEmpty() ? storage.withBlobStore(store) : storage;
-        if (!wanted.equals(storage)) {
-            to.contents().setStorage(name, wanted);
-        }
-        shares = true;
     }
 }

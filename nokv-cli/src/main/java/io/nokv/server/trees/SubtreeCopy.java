@@ -3,43 +3,104 @@ package io.nokv.server.trees;
 import io.nokv.base.system.LocalFile;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.load.list.ListLoad;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.load.list.PathList;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TargetDirectory;
+import io.nokv.load.tree.TreeWriter;
+import io.nokv.server.backup.BackupMount;
 import java.util.Arrays;
-import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** Copies a directory from one database to another, as an export followed by a load. */
-public final class SubtreeCopy {
-    private SubtreeCopy() {}
+/** The copy of a directory from a backup, as an export followed by a load. Used once. */
+final class SubtreeCopy implements AutoCloseable {
+    private final BackupMount source;
+    private final RestoreTarget target;
+    private final byte[] toPath;
+    private final BlobTransfer blobs;
+    private final PathList list;
+    private long fileEnd = 1;
 
-    /** Copies the latest version of a directory to a place where nothing is, and returns the number of names created. */
-    public static long run(MountContents from, byte[] fromPath, Namespace to, String toMount, byte[] toPath,
-            Consumer<String> warnings) {
-        try (PathList list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, rejection -> {
+    SubtreeCopy(BackupMount source, MountContents contents, RestoreTarget target, byte[] toPath) {
+        this.source = source;
+        this.target = target;
+        this.toPath = toPath;
+        this.blobs = new BlobTransfer(source, contents, target);
+        this.list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, rejection -> {
             throw new NamespaceException(Reason.ALREADY_EXISTS, rejection.message());
-        })) {
-            BlobTransfer blobs = new BlobTransfer(from, to, toMount, warnings);
-            Trees.export(from.namespace(), List.of(from.mount()), fromPath, 0, node -> {
-                list.add(toMount, entry(node));
-                blobs.add(node.content());
-            });
-            list.check();
-            blobs.finish();
-            LoadCounters counters = new LoadCounters();
-            new ListLoad(to, LoadOptions.DEFAULTS, counters, _ -> {}).run(list, toMount, toMount, toPath);
-            return counters.created.sum();
-        }
+        });
     }
 
-    private static PathEntry entry(Node node) {
+    /** Reads the tree, and checks its blobs and that its place is free. It writes nothing. */
+    void prepare(long top) {
+        // A node has the latest quota, which a directory that was deleted after its snapshot has lost.
+        Map<Long, QuotaRecord> quotas = source.quotas();
+        new TreeReader(source.namespace(), source.name(), source.version()).read(top, node -> {
+            list.add(target.mount, entry(node, quotas.get(node.attributes().inode())));
+            blobs.check(node.content());
+            fileEnd = Math.max(fileEnd, Inodes.seq(node.attributes().inode()) + 1);
+        });
+        list.check();
+        blobs.finishCheck();
+        claim(true);
+    }
+
+    private TargetDirectory claim(boolean dryRun) {
+        return TargetDirectory.fresh(target.namespace, target.mount, toPath, "load " + list.fingerprint(), dryRun);
+    }
+
+    /** Returns a number above the position of every copied inode within its group. */
+    long fileEnd() {
+        return fileEnd;
+    }
+
+    /** See {@link BlobTransfer#adopt}. */
+    void adoptBlobs(boolean isRoot) {
+        blobs.adopt(isRoot, each -> list.scan(target.mount, entry -> {
+            each.accept(entry.content);
+            return true;
+        }));
+    }
+
+    /**
+     * Writes the tree, and returns the number of names created. A failure removes it again, unless the same command can resume the copy.
+     *
+     * @param complete runs with the new directory's inode while the copy still counts as unfinished
+     */
+    long write(boolean keepsNumbers, LongConsumer complete) {
+        LoadCounters counters = new LoadCounters();
+        TargetDirectory directory = claim(false);
+        try (TreeWriter writer = new TreeWriter(target.namespace, directory, LoadOptions.DEFAULTS, list, counters)) {
+            list.read(target.mount, entry -> {
+                if (!keepsNumbers) {
+                    entry.clear(EntryField.KEPT_INODE);
+                }
+                writer.accept(entry);
+            });
+            PathEntry top = writer.finish();
+            complete.accept(directory.inode());
+            directory.publish(top);
+        } catch (RuntimeException e) {
+            directory.abandon(e, visitor -> list.scan(target.mount, visitor));
+            throw e;
+        }
+        return counters.created.sum();
+    }
+
+    @Override
+    public void close() {
+        list.close();
+    }
+
+    private static PathEntry entry(Node node, @Nullable QuotaRecord quota) {
         Attributes attributes = node.attributes();
         PathEntry entry = new PathEntry();
         entry.path = Arrays.copyOfRange(node.path(), 1, node.path().length);
@@ -55,8 +116,12 @@ public final class SubtreeCopy {
         entry.set(EntryField.ATIME, attributes.atimeNs());
         entry.set(EntryField.MTIME, attributes.mtimeNs());
         entry.set(EntryField.CTIME, attributes.ctimeNs());
-        entry.set(EntryField.LIMIT_BYTES, node.limitBytes());
-        entry.set(EntryField.LIMIT_INODES, node.limitInodes());
+        entry.set(EntryField.KEPT_INODE, attributes.inode());
+        // Two zeros would remove the quota of the target's root.
+        if (quota != null) {
+            entry.set(EntryField.LIMIT_BYTES, quota.limitBytes());
+            entry.set(EntryField.LIMIT_INODES, quota.limitInodes());
+        }
         entry.setFacts(attributes.facts());
         if (attributes.linkCount() > 1) {
             entry.set(EntryField.INODE, attributes.inode());

@@ -1,96 +1,136 @@
 package io.nokv.server.trees;
 
-import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.MountRestore;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.TableRestore;
+import io.nokv.server.backup.BackupMount;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Copies the permanent tables of a mount to another database, with their owners, their grants and the mount's limit. Used once. */
-public final class TableCopy {
+/** The copy of permanent tables from a backup, with their owners and grants. Used once. */
+final class TableCopy {
     private static final int BATCH_BYTES = 512 << 10;
     private static final int BATCH_ENTRIES = 4_096;
+    private static final int BATCH_NAMES = BATCH_BYTES / StoredTable.MAX_NAME_BYTES;
+    private static final TableRestore.Finish NO_SETTINGS = new TableRestore.Finish(0, List.of());
 
+    private final BackupMount source;
     private final TableReader from;
-    private final Namespace to;
-    private final String toMount;
-    /** The names of the source's users and roles, by id. */
-    private final Map<Long, String> names = new HashMap<>();
-    private final Set<String> unknownUsers = new TreeSet<>();
+    private final RestoreTarget target;
+    private final List<StoredTable> tables;
+    private final TableRestore.Finish finish;
+    /** Whether the target supports {@link MountRestore}. Release 0.5.0 takes tables only into a mount that has never had any. */
+    private boolean reservesIds = true;
 
-    private TableCopy(TableReader from, Namespace to, String toMount) {
+    /** @param withSettings whether the mount's limit and the users who may create tables are copied too */
+    TableCopy(BackupMount source, TableReader from, RestoreTarget target, List<StoredTable> tables,
+            boolean withSettings) {
+        this.source = source;
         this.from = from;
-        this.to = to;
-        this.toMount = toMount;
+        this.target = target;
+        this.tables = new ArrayList<>(tables);
+        this.finish = withSettings
+                ? new TableRestore.Finish(from.usage().limitBytes(),
+                        from.creators().stream().flatMap(source::granteeName).toList())
+                : NO_SETTINGS;
     }
 
-    /** Copies the latest version of the tables into a mount that has never had any, and returns their number. */
-    public static int run(LocalNamespace from, String fromMount, Namespace to, String toMount,
-            Consumer<String> warnings) {
-        try (NamespaceView view = from.view(0)) {
-            TableCopy copy = new TableCopy(view.tables(fromMount), to, toMount);
-            from.users().all().forEach(user -> copy.names.put(user.id(), user.name()));
-            int count = copy.copyAll();
-            if (!copy.unknownUsers.isEmpty()) {
-                warnings.accept("the target database lacks the users or roles " + String.join(", ", copy.unknownUsers)
-                        + "; their privileges on tables were not restored, and their tables have no owner");
+    private boolean isEmpty() {
+        return tables.isEmpty() && finish.equals(NO_SETTINGS);
+    }
+
+    /** Fails if the target cannot take the tables. It writes nothing. */
+    void check(String input) {
+        List<String> names = tables.stream()
+                .flatMap(table -> Stream.concat(Stream.of(table.name()), table.otherNames().stream())).toList();
+        long bytes = tables.stream().mapToLong(table -> from.size(table).totalBytes()).sum();
+        Set<String> copied = new TreeSet<>();
+        try {
+            for (int first = 0; first <= names.size() && !isEmpty(); first += BATCH_NAMES) {
+                copied.addAll(target.namespace.restoreMount(target.mount, new MountRestore.Check(input,
+                        names.subList(first, Math.min(names.size(), first + BATCH_NAMES)), tables.size(), bytes))
+                        .names());
             }
-            return count;
+        } catch (NamespaceException e) {
+            reservesIds = e.reason() != Reason.UNSUPPORTED;
+            if (reservesIds && e.reason() != Reason.MOUNT_NOT_FOUND) {
+                throw e;
+            }
+        }
+        if (tables.removeIf(table -> copied.contains(table.name()))) {
+            target.warn("resuming an interrupted restore; these tables exist already and stay as they are: "
+                    + String.join(", ", copied));
         }
     }
 
-    private int copyAll() {
-        List<StoredTable> tables = from.list();
-        TableRestore.Finish finish = new TableRestore.Finish(from.usage().limitBytes(),
-                from.creators().stream().map(this::granteeName).filter(Objects::nonNull).toList());
-        if (tables.isEmpty() && finish.limitBytes() == 0 && finish.creators().isEmpty()) {
+    /** Copies the tables, and returns their number. */
+    int run() {
+        if (isEmpty()) {
             return 0;
         }
-        send(new TableRestore.Begin(1 + tables.stream()
-                .flatMap(t -> Stream.of(List.of(t.id(), t.version()), t.spaces(), t.sequences())).flatMap(List::stream)
-                .mapToLong(Long::longValue).max().orElse(0)));
-        tables.forEach(this::copy);
-        send(finish);
+        long count = tables.stream().mapToLong(table -> 2L + table.spaces().size() + table.sequences().size()).sum();
+        long first = reservesIds ? target.send(new MountRestore.ReserveTableIds(count)) : 1;
+        if (!reservesIds) {
+            target.send(new TableRestore.Begin(first + count));
+        }
+        Iterator<Long> ids = LongStream.range(first, first + count).iterator();
+        try {
+            tables.forEach(table -> copy(table, ids));
+        } catch (NamespaceException e) {
+            abandon(e);
+            throw e;
+        }
+        target.send(finish);
         return tables.size();
     }
 
-    private void send(TableRestore step) {
-        unknownUsers.addAll(to.restoreTables(toMount, step));
-    }
-
-    /** Returns null for a user who was dropped before the backup. */
-    private @Nullable String granteeName(long id) {
-        return id == StoredTable.PUBLIC ? TableRestore.PUBLIC : names.get(id);
-    }
-
-    private void copy(StoredTable table) {
-        table.spaces().forEach(space -> copyEntries(table, space));
-        Map<String, Integer> grants = new TreeMap<>();
-        for (StoredTable.Access grant : table.grants()) {
-            String name = granteeName(grant.grantee());
-            if (name != null) {
-                grants.merge(name, grant.privileges(), (a, b) -> a | b);
+    /** Deletes the entries of an incomplete table, unless another restore has taken over. */
+    private void abandon(NamespaceException failure) {
+        try {
+            if (reservesIds && failure.reason() != Reason.INVALID_ARGUMENT) {
+                target.send(NO_SETTINGS);
             }
+        } catch (NamespaceException e) {
+            // The next restore into the mount deletes them.
+            failure.addSuppressed(e);
         }
-        send(new TableRestore.Publish(table, from.size(table),
-                table.sequences().stream().map(sequence -> from.reservedValues(table, sequence)).toList(),
-                names.getOrDefault(table.owner(), ""), grants));
     }
 
-    private void copyEntries(StoredTable table, long space) {
+    /** Gives the table new ids. Its definition refers to key spaces and sequences only by their positions. */
+    private void copy(StoredTable table, Iterator<Long> ids) {
+        StoredTable copy = new StoredTable(ids.next(), table.name(), ids.next(), Principals.NO_ID, List.of(),
+                table.spaces().stream().map(_ -> ids.next()).toList(),
+                table.sequences().stream().map(_ -> ids.next()).toList(),
+                table.otherNames(), table.definition());
+        for (int i = 0; i < table.spaces().size(); i++) {
+            copyEntries(table, table.spaces().get(i), copy.spaces().get(i));
+        }
+        Map<String, Integer> grants = new TreeMap<>();
+        // An old snapshot must not undo a revocation that the backup has.
+        StoredTable latest = Objects.requireNonNullElse(from.latest(table), table);
+        for (StoredTable.Access grant : latest.grants()) {
+            source.granteeName(grant.grantee())
+                    .forEach(name -> grants.merge(name, grant.privileges(), (a, b) -> a | b));
+        }
+        target.send(new TableRestore.Publish(copy, from.size(table),
+                table.sequences().stream().map(sequence -> from.reservedValues(table, sequence)).toList(),
+                source.ownerName(latest.owner()), grants));
+    }
+
+    private void copyEntries(StoredTable table, long space, long toSpace) {
         List<TableCodec.Entry> batch = new ArrayList<>();
         int bytes = 0;
         try (TableReader.Cursor cursor = from.scan(table, space, null, null, false)) {
@@ -99,14 +139,14 @@ public final class TableCopy {
                 batch.add(entry);
                 bytes += entry.key().length + entry.value().length;
                 if (bytes >= BATCH_BYTES || batch.size() == BATCH_ENTRIES) {
-                    send(new TableRestore.Entries(space, batch));
+                    target.send(new TableRestore.Entries(toSpace, batch));
                     batch = new ArrayList<>();
                     bytes = 0;
                 }
             }
         }
         if (!batch.isEmpty()) {
-            send(new TableRestore.Entries(space, batch));
+            target.send(new TableRestore.Entries(toSpace, batch));
         }
     }
 }

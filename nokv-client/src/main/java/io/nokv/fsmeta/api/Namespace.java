@@ -595,6 +595,16 @@ public interface Namespace extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "restoreTables");
     }
 
+    /** Runs one step of a partial restore. It requires a superuser. */
+    default MountRestore.Result restoreMount(String mount, MountRestore step) {
+        throw NamespaceException.notImplemented(this, "restoreMount");
+    }
+
+    /** Returns the objects that are attached at or below a directory, by kind. For the root, these are all objects of the mount. It requires a superuser. */
+    default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
+        throw NamespaceException.notImplemented(this, "ownedObjects");
+    }
+
     /**
      * Checks the consistency of all mounts at the latest version, while others change them. It repairs nothing.
      *

@@ -6,9 +6,10 @@ package io.nokv.fsmeta.api;
  * @param times null: all times are the time of the commit; else {atime, mtime, ctime} in nanoseconds, as an import sets them
  * @param target required for a symlink (1 to 4,095 bytes), else null
  * @param inheritsGroup whether a parent with the setgid bit gives its group, and to a directory that bit, as in Linux
+ * @param number 0, or the number that a restored inode keeps; see {@link MountRestore.Begin}
  */
 public record NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,
-        boolean inheritsGroup, SourceFacts facts) {
+        boolean inheritsGroup, SourceFacts facts, long number) {
     /** Nanoseconds since the epoch. */
     public record Times(long atimeNs, long mtimeNs, long ctimeNs) {}
 
@@ -21,8 +22,17 @@ public record NewInode(FileType type, int mode, int uid, int gid, long size, lon
         this(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, SourceFacts.NONE);
     }
 
+    public NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,
+            boolean inheritsGroup, SourceFacts facts) {
+        this(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, 0);
+    }
+
+    public NewInode withNumber(long kept) {
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, kept);
+    }
+
     public NewInode withFacts(SourceFacts given) {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, given);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, given, number);
     }
 
     public static NewInode file(int mode) {
@@ -39,6 +49,6 @@ public record NewInode(FileType type, int mode, int uid, int gid, long size, lon
 
     /** The same with the group of its parent, when that has the setgid bit. */
     public NewInode inheritingGroup() {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, true, facts);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, true, facts, number);
     }
 }

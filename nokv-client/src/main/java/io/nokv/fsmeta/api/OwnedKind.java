@@ -46,4 +46,14 @@ public enum OwnedKind {
     public boolean isOfDirectory() {
         return ofDirectory;
     }
+
+    /** Returns whether objects of this kind remain after the purge of their mount, or after their directory has been deleted from the trash. */
+    public boolean survivesPurge(boolean ofMount) {
+        return switch (this) {
+            // Snapshots stay readable, and their readers need the rest.
+            case SNAPSHOT, GRANT, VIEW, STORAGE, OWNER_QUOTA -> true;
+            case SCHEDULE, CONSUMER, JOURNAL, INDEX, TABLE, TABLE_SETTING -> !ofMount;
+            case QUOTA, DRAFT, SOURCE, AUTHORITY, TRASH -> false;
+        };
+    }
 }

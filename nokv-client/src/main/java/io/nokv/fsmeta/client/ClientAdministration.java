@@ -4,7 +4,9 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
@@ -15,6 +17,7 @@ import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WireChecks;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
+import io.nokv.fsmeta.grpc.wire.WireRestores;
 import io.nokv.fsmeta.grpc.wire.WireTables;
 import io.nokv.fsmeta.grpc.wire.WireUsage;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -28,9 +31,11 @@ import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListIndexesRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
+import io.nokv.proto.fsmeta.v1.ListOwnedObjectsRequest;
 import io.nokv.proto.fsmeta.v1.ListQuotasRequest;
 import io.nokv.proto.fsmeta.v1.PurgeMountRequest;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
+import io.nokv.proto.fsmeta.v1.RestoreMountResponse;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
 import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
 import java.util.List;
@@ -144,6 +149,19 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
     @Override
     default ClusterCopy copyCluster() {
         return new RemoteClusterCopy(connection().streams());
+    }
+
+    @Override
+    default MountRestore.Result restoreMount(String mount, MountRestore step) {
+        RestoreMountResponse response = connection().call(Rpc.RESTORE_MOUNT, WireRestores.request(mount, step));
+        return new MountRestore.Result(response.getNumber(), List.copyOf(response.getNamesList()));
+    }
+
+    @Override
+    default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
+        return WireRestores.owned(connection().call(Rpc.LIST_OWNED_OBJECTS,
+                ListOwnedObjectsRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version)
+                        .build()));
     }
 
     @Override

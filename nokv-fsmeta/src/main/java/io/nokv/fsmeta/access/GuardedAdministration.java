@@ -4,6 +4,8 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountRestore;
+import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
@@ -118,6 +120,18 @@ interface GuardedAdministration extends GuardedCalls {
     @Override
     default ClusterCopy copyCluster() {
         return guard().administer("copy the database").copyCluster();
+    }
+
+    @Override
+    default MountRestore.Result restoreMount(String mount, MountRestore step) {
+        rights().requireRead(mount);
+        return rights().asActor(() -> guard().administer("restore tables and settings").restoreMount(mount, step));
+    }
+
+    @Override
+    default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
+        rights().requireRead(mount);
+        return guard().administer("list the objects of a mount").ownedObjects(mount, directory, version);
     }
 
     @Override

@@ -135,6 +135,10 @@ final class StepRights implements StepGuard {
                 requireWrite(view, mount, resolve.applyAsLong(rename.fromParent()));
                 rights.requireRead(rename.toMount());
             }
+            case Mutation.Create create when create.inode() != null && create.inode().number() != 0 -> {
+                rights.requireRead(mount);
+                rights.requireAdministrator("choose an inode number");
+            }
             case Mutation _ -> inodesOf(step).forEach(inode -> requireWrite(view, mount, resolve.applyAsLong(inode)));
         }
     }

@@ -5,7 +5,9 @@ import io.nokv.fsmeta.api.ColumnIndexes;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DetachedObject;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Sources;
@@ -17,6 +19,7 @@ import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.index.MountIndexes;
+import io.nokv.fsmeta.exec.mount.OwnedInventory;
 import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.table.TableRestores;
@@ -142,6 +145,16 @@ interface ExecutorAdministration extends ExecutorCalls {
                     "this operation requires a cluster or a PostgreSQL store, but the database is a single server");
         }
         return copy;
+    }
+
+    @Override
+    default MountRestore.Result restoreMount(String mount, MountRestore step) {
+        return gate().change(() -> new MountRestoreStep(parts(), gate(), mount).run(step));
+    }
+
+    @Override
+    default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
+        return gate().read(mount, version, reads -> OwnedInventory.below(reads, directory));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.JobLeaseRecord;
 import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MountRestoreRecord;
 import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.PathRecord;
 import io.nokv.fsmeta.record.QuotaRecord;
@@ -127,6 +128,7 @@ final class SpanCheck {
             case RowKey.SnapshotSchedule _ -> SnapshotScheduleRecord.decode(value);
             case RowKey.RecordedPath _ -> PathRecord.decode(value);
             case RowKey.Draft _ -> DraftRecord.decode(value);
+            case RowKey.Restore r when r.mount() == Keys.SYSTEM_MOUNT -> MountRestoreRecord.decode(value);
             case RowKey.View v -> ViewRecord.decode(v.name(), value);
             case RowKey.Session _ -> SessionRecord.decode(value);
             case RowKey.Openings _,RowKey.Locks _,RowKey.OpenFile _,RowKey.SessionFile _,RowKey.Anchor _ ->

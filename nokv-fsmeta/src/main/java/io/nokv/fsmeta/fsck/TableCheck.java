@@ -68,6 +68,7 @@ final class TableCheck {
     private long endId = 1;
     /** The end of the ids that an unfinished restore may have filled. */
     private long restoreEndId;
+    private long restoreFirstId = 1;
     private TableUsage usage = TableUsage.EMPTY;
 
     /** @param codec null to skip the checks that need the encoding */
@@ -97,10 +98,6 @@ final class TableCheck {
         }
         unclaimed.keySet().forEach(key -> context.finding(Kind.STRAY_ROW, 0, null,
                 Bytes.show(key) + " is in the catalog of tables, but belongs to no table"));
-        if (restoreEndId != 0) {
-            context.finding(Kind.TABLE, 0, null, "the restore of the tables is running or was interrupted; after an"
-                    + " interruption, purge this mount and restore into a new one");
-        }
         findOrphans();
     }
 
@@ -109,6 +106,7 @@ final class TableCheck {
         switch (row.part()) {
             case TableKeys.IDS -> endId = NumberRecord.decode(value, RowKind.TABLE);
             case TableKeys.RESTORE -> restoreEndId = NumberRecord.decode(value, RowKind.TABLE);
+            case TableKeys.RESTORE_START -> restoreFirstId = NumberRecord.decode(value, RowKind.TABLE);
             case TableKeys.USAGE -> usage = TableUsage.decode(value);
             case TableKeys.CREATORS -> TableCreators.decode(value);
             case TableKeys.DROPPED -> {
@@ -249,7 +247,11 @@ final class TableCheck {
             }
             try {
                 long id = ((RowKey.Table) RowKey.parse(key)).id();
-                if (!knownIds.contains(id) && id >= restoreEndId) {
+                if (!knownIds.contains(id) && id >= restoreFirstId && id < restoreEndId) {
+                    context.finding(Kind.TABLE, 0, null,
+                            "key space " + id + " belongs to a restore of tables that is running"
+                                    + " or was interrupted; after an interruption, run the same command again");
+                } else if (!knownIds.contains(id)) {
                     context.finding(Kind.STRAY_ROW, 0, null,
                             "key space " + id + " has rows, but belongs to no table and is not being deleted");
                 }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.grpc;
 
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.ResolvedVersion;
@@ -10,6 +11,7 @@ import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
+import io.nokv.fsmeta.grpc.wire.WireRestores;
 import io.nokv.fsmeta.grpc.wire.WireSources;
 import io.nokv.fsmeta.grpc.wire.WireTables;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -25,6 +27,8 @@ import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesResponse;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsResponse;
+import io.nokv.proto.fsmeta.v1.ListOwnedObjectsRequest;
+import io.nokv.proto.fsmeta.v1.ListOwnedObjectsResponse;
 import io.nokv.proto.fsmeta.v1.ListQuotasRequest;
 import io.nokv.proto.fsmeta.v1.ListQuotasResponse;
 import io.nokv.proto.fsmeta.v1.ListSnapshotSchedulesResponse;
@@ -39,6 +43,8 @@ import io.nokv.proto.fsmeta.v1.QuotaInfo;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
 import io.nokv.proto.fsmeta.v1.ResolveVersionRequest;
 import io.nokv.proto.fsmeta.v1.ResolveVersionResponse;
+import io.nokv.proto.fsmeta.v1.RestoreMountRequest;
+import io.nokv.proto.fsmeta.v1.RestoreMountResponse;
 import io.nokv.proto.fsmeta.v1.RestoreTablesRequest;
 import io.nokv.proto.fsmeta.v1.RestoreTablesResponse;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
@@ -67,6 +73,8 @@ final class AdminCalls {
         binder.bind(Rpc.CHANGE_AUTHORITY, this::changeAuthority);
         binder.bind(Rpc.LIST_AUTHORITIES, this::authorities);
         binder.bind(Rpc.RESTORE_TABLES, this::restoreTables);
+        binder.bind(Rpc.RESTORE_MOUNT, this::restoreMount);
+        binder.bind(Rpc.LIST_OWNED_OBJECTS, this::listOwnedObjects);
         binder.bind(Rpc.CHANGE_SOURCE, this::changeSource);
         binder.bind(Rpc.LIST_SOURCES, this::sources);
         binder.bind(Rpc.GET_MOUNT, this::mount);
@@ -99,6 +107,16 @@ final class AdminCalls {
         return RestoreTablesResponse.newBuilder()
                 .addAllUnknownUsers(namespace.restoreTables(WireRequests.mount(q.getMount()), WireTables.step(q)))
                 .build();
+    }
+
+    RestoreMountResponse restoreMount(RestoreMountRequest q) {
+        MountRestore.Result result = namespace.restoreMount(WireRequests.mount(q.getMount()), WireRestores.step(q));
+        return RestoreMountResponse.newBuilder().setNumber(result.number()).addAllNames(result.names()).build();
+    }
+
+    ListOwnedObjectsResponse listOwnedObjects(ListOwnedObjectsRequest q) {
+        return WireRestores
+                .response(namespace.ownedObjects(WireRequests.mount(q.getMount()), q.getDirectory(), q.getVersion()));
     }
 
     MountInfo purgeMount(PurgeMountRequest q) {

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
  *  a   5 id                  empty body: a key space or sequence that waits for its deletion
  *  a   6                     {@link TableCreators}
  *  a   7                     an unfinished restore: the end of its ids, as a {@link NumberRecord}
+ *  a   8                     the first of those ids, as a {@link NumberRecord}; since format 6, and 1 if absent
  *  z   space key             a row or an index entry as the SQL layer encodes it, without a header
  *  z   sequence              the first value that is not reserved, as a {@link NumberRecord}
  * </pre>
@@ -33,6 +34,7 @@ public final class TableKeys {
     public static final int DROPPED = 5;
     public static final int CREATORS = 6;
     public static final int RESTORE = 7;
+    public static final int RESTORE_START = 8;
     /** The part of a {@link RowKey.Table} for the rows of kind z. */
     public static final int DATA = -1;
 
@@ -80,7 +82,7 @@ public final class TableKeys {
     /** Reads the rest of a key behind its kind letter. */
     static RowKey.Table read(long mount, RowKind kind, ByteReader in) {
         int part = kind == RowKind.TABLE_DATA ? DATA : in.u8();
-        if (part > RESTORE) {
+        if (part > RESTORE_START) {
             throw new NokvException(FailureCode.CORRUPTION, "unknown part " + part + " of the catalog of tables");
         }
         long id = part == DATA || part == BY_ID || part == SIZE || part == DROPPED ? in.orderedUnsigned() : 0;

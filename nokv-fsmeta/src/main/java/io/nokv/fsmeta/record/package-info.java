@@ -31,6 +31,7 @@
  *   a pinned version below the horizon     n    h   version             the number 0
  *   a version with one pinned tree         n    h   2^61 + version      its directory, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.BlobOwnerRecord}
+ *   the unfinished restore of the mount    n    e                       {@link io.nokv.fsmeta.record.MountRestoreRecord}
  *   a draft                                n    f   inode               {@link io.nokv.fsmeta.record.DraftRecord}
  *   a recorded path                        n    g   kind, inode, name   {@link io.nokv.fsmeta.record.PathRecord}
  *   a snapshot schedule                    n    s   inode               {@link io.nokv.fsmeta.record.SnapshotScheduleRecord}

@@ -186,7 +186,7 @@ class AccessControlTest {
         refusals.values().removeIf("not refused"::equals);
         assertEquals(
                 Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree",
-                        "cloneSubtree", "transact", "restoreTables",
+                        "cloneSubtree", "transact", "restoreTables", "restoreMount", "ownedObjects",
                         "registerMount",
                         "retireMount", "setQuota", "compareAndSetQuota", "checkUsage", "purgeMount", "changeAuthority",
                         "createIndex",

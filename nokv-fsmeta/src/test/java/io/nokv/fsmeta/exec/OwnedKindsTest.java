@@ -5,9 +5,13 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.IndexedColumn;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.OwnedObjects;
@@ -18,13 +22,13 @@ import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableWriter;
-import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.mount.Attachments;
 import io.nokv.fsmeta.exec.mount.OwnedInventory;
 import io.nokv.fsmeta.exec.mount.OwnedRows;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.testing.Await;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +39,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link OwnedKind} with the stored rows. */
 class OwnedKindsTest {
@@ -42,7 +48,7 @@ class OwnedKindsTest {
     private static final String NO_OBJECTS = "INODE DIRECTORY LINK_NAME XATTR CONTENT EXTENT TABLE_DATA INDEX_ENTRY"
             + " INDEX_BUILD COLUMN_INDEX SNAPSHOT_TOTALS FENCE GRANT USAGE USAGE_COUNTER COUNTER_LIST TOTALS ANCHOR BLOB"
             + " BLOB_OWNER DROP HORIZON PINNED_BLOB RELEASED_BLOB SESSION SESSION_FILE OPEN_FILE OPENINGS LOCKS UPLOAD"
-            + " REQUEST JOB_LEASE RESERVATION RESTORE HOLD EXACT_SNAPSHOTS";
+            + " REQUEST JOB_LEASE RESERVATION RESTORE HOLD EXACT_SNAPSHOTS RECORDED_PATH";
 
     private final NamespaceUnderTest fs = NamespaceUnderTest.open();
     private final NamespaceExecutor namespace = fs.namespace();
@@ -78,7 +84,8 @@ class OwnedKindsTest {
             case AUTHORITY ->
                 () -> namespace.changeAuthority(MOUNT, directory, SubtreeAuthority.Action.ACQUIRE, "job", 0);
             case OWNER_QUOTA -> () -> namespace.setQuota(MOUNT, QuotaScope.ofUser(7), 1_000, 0);
-            case INDEX -> () -> namespace.createIndex(MOUNT, "by_label", XattrName.of("user.label"));
+            case INDEX -> () -> namespace.columnIndexes().create(MOUNT, "by_size", "files",
+                    List.of(new ColumnIndex.Key(IndexedColumn.SIZE, false)));
             case VIEW -> () -> namespace.storedViews().put(MOUNT, "split", "SELECT 1", List.of(), false);
             case TABLE -> () -> commit(tables -> tables.create(new StoredTable(tables.newId(), "boxes", 0, 0, List.of(),
                     List.of(tables.newId()), List.of(), List.of(), new byte[1])));
@@ -92,6 +99,7 @@ class OwnedKindsTest {
             };
         };
         creation.run();
+        fs.awaitBackground();
         return directory;
     }
 
@@ -157,5 +165,24 @@ class OwnedKindsTest {
         namespace.createFixedSnapshot(MOUNT, top, "v1", "", "", false);
         String text = OwnedInventory.below(latest(), top).getFirst().describe();
         assertTrue(text.startsWith("23 snapshots (v1 on /top, s0 on /top, ") && text.endsWith(" and 3 more)"), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPurgeKeepsTheKindsThatTheListStates(boolean ofMount) {
+        kinds(_ -> true).forEach(this::create);
+        if (ofMount) {
+            namespace.retireMount(MOUNT);
+            namespace.purgeMount(MOUNT);
+        } else {
+            CallContext.current().withEra(namespace.authorities(MOUNT).getFirst().era())
+                    .call(() -> fs.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, FileName.of("top"))));
+            namespace.readDirPlus(MOUNT, Namespace.TRASH_INODE, null, 10, 0).entries()
+                    .forEach(entry -> fs.apply(new Mutation.RemoveSubtree(MOUNT, Namespace.TRASH_INODE, entry.name())));
+        }
+        namespace.awaitReclaimed();
+        // A start runs the periodic sweeps at once.
+        fs.reopen();
+        Await.until("the purge", () -> kindsBelow(ROOT).equals(kinds(kind -> kind.survivesPurge(ofMount))));
     }
 }

@@ -50,6 +50,7 @@ import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -59,6 +60,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
@@ -74,6 +77,7 @@ import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreePage;
@@ -487,6 +491,13 @@ class EveryRpcTest {
         TableRestore finish = new TableRestore.Finish(5, List.of("ann", "public"));
         all.add(scenario(Rpc.RESTORE_TABLES, call("restoreTables", MOUNT, finish), List.of("ann"),
                 c -> c.restoreTables(MOUNT, finish)));
+        MountRestore view = new MountRestore.AddView("v", "SELECT 1", List.of(new StoredView.Field("k", "int")), "ann",
+                List.of("public"));
+        all.add(scenario(Rpc.RESTORE_MOUNT, call("restoreMount", MOUNT, view),
+                new MountRestore.Result(3, List.of("ann")),
+                c -> c.restoreMount(MOUNT, view)));
+        all.add(scenario(Rpc.LIST_OWNED_OBJECTS, call("ownedObjects", MOUNT, 5L, 7L),
+                List.of(new OwnedObjects(OwnedKind.VIEW, 2, List.of("v"))), c -> c.ownedObjects(MOUNT, 5, 7)));
         TwoFiles files = new TwoFiles();
         all.add(new Scenario("CopyDatabase", call("copyDatabase"), files,
                 "layout 77 " + files.files() + " 2:second 1:first",

@@ -17,11 +17,13 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResolvedVersion;
@@ -254,6 +256,16 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public List<Quota> quotas(String mount) {
         return call("quotas", mount);
+    }
+
+    @Override
+    public MountRestore.Result restoreMount(String mount, MountRestore step) {
+        return call("restoreMount", mount, step);
+    }
+
+    @Override
+    public List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
+        return call("ownedObjects", mount, directory, version);
     }
 
     @Override

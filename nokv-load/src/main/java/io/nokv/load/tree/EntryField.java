@@ -17,6 +17,8 @@ public enum EntryField {
     LINK_COUNT,
     LIMIT_BYTES,
     LIMIT_INODES,
+    /** The number that the new inode takes in a restored mount. */
+    KEPT_INODE,
     ALLOCATED_BYTES,
     /** The inode number in the file system, which is stored. With {@link #SOURCE_BIRTH}, it identifies the file after a move. */
     SOURCE_INODE,

@@ -126,7 +126,7 @@ public final class PathEntry {
                 : null;
         return new NewInode(actual, (int) get(MODE, mode), (int) get(UID, 0), (int) get(GID, 0),
                 target == null ? initialSize() : target.length, get(RDEV, 0), times, target, false,
-                factsOver(SourceFacts.NONE));
+                factsOver(SourceFacts.NONE), get(EntryField.KEPT_INODE, 0));
     }
 
     /** Returns the facts that the entry gives, completed with the stored ones that remain true. */

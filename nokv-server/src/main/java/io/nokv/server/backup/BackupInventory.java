@@ -22,6 +22,11 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
      * @param takenAtMillis the time by the clock of the job
      */
     public record Entry(String name, long version, int files, long bytes, long takenAtMillis, Backup.Origin origin) {
+        /** Returns whether a version is in the backup's continuous history. */
+        boolean covers(long other) {
+            return Math.min(origin.fromVersion(), version) <= other && other <= version;
+        }
+
         static Entry of(Backup backup, Backup.Origin origin) {
             return new Entry(backup.name(), backup.version(), backup.parts().size(), backup.bytes(),
                     origin.takenAtMillis() == 0 ? backup.created().toEpochMilli() : origin.takenAtMillis(), origin);

@@ -96,11 +96,11 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
     public static RestorePoint atVersion(BackupDirectory backups, @Nullable String name, long version) {
         BackupInventory inventory = BackupInventory.read(backups);
         List<BackupInventory.Entry> covering = considered(backups, inventory, name).stream()
-                .filter(entry -> Math.min(entry.origin().fromVersion(), entry.version()) <= version
-                        && version <= entry.version())
-                .toList();
+                .filter(entry -> entry.covers(version)).toList();
         if (covering.isEmpty()) {
-            throw NokvException.invalid("no backup covers version " + version + unreadable(inventory));
+            throw NokvException.invalid("no backup covers version " + version
+                    + "; if it is that of a snapshot, restore it with --mount, --path or --table"
+                    + unreadable(inventory));
         }
         return first(backups, inventory, name, covering, "version " + version, new Timestamp(version));
     }

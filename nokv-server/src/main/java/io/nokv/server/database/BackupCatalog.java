@@ -141,6 +141,15 @@ public final class BackupCatalog implements AutoCloseable {
         return Restores.last(latest).id();
     }
 
+    /** Returns the versions of those snapshots of a mount that have {@code name} as their label or version. */
+    public List<Long> snapshotVersions(String mount, String name) {
+        return mounts.stream().filter(one -> one.name().equals(mount))
+                .flatMap(one -> SettingsRows.snapshots(latest, one.mount()).entrySet().stream())
+                .filter(row -> row.getValue().label().equals(name)
+                        || Long.toString(row.getKey().version()).equals(name))
+                .map(row -> row.getKey().version()).toList();
+    }
+
     /** Describes the snapshots that existed at {@code version}, but were retired later and are too old to be in the backup. */
     public List<String> snapshotsLostSince(long version) {
         View then = store.viewAt(version);

@@ -6,6 +6,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.NamespaceCommand;
+import io.nokv.server.cli.support.OwnedReport;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
@@ -124,6 +125,9 @@ public final class MountCommand implements Runnable {
 
         @Override
         protected Table ask(Namespace namespace) {
+            if (namespace.mount(name).state() == Mount.State.RETIRED) {
+                OwnedReport.ofPurge(terminal, namespace, name, Namespace.ROOT_INODE);
+            }
             if (!yes && terminal.interactiveInput()
                     && !terminal.confirms("Permanently delete all entries of mount " + name + "?")) {
                 throw new CommandFailure(ExitCode.FAILED,

@@ -14,6 +14,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.NamespaceCommand;
+import io.nokv.server.cli.support.OwnedReport;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
@@ -164,14 +165,21 @@ public final class TrashCommand implements Runnable {
         @Parameters(paramLabel = "NAME", arity = "0..1", description = "The entry's name, as shown by nokv trash list. Default: all entries.")
         private String name;
 
+        private final Terminal terminal;
+
         Empty(Terminal terminal) {
             super(terminal);
+            this.terminal = terminal;
         }
 
         @Override
         protected Table ask(Namespace namespace) {
             List<Removed> gone = name == null ? all(namespace, mount()) : List.of(find(namespace, mount(), name));
             Table table = table(namespace, mount(), gone);
+            if (gone.stream().anyMatch(removed -> removed.entry.attributes().isDirectory())) {
+                OwnedReport.ofPurge(terminal, namespace, mount(),
+                        name == null ? Namespace.TRASH_INODE : gone.getFirst().in.inode());
+            }
             for (Entry in : name == null
                     ? entries(namespace, mount(), Namespace.TRASH_INODE)
                     : List.of(gone.getFirst().in)) {

@@ -9,6 +9,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
+import io.nokv.server.cli.support.OwnedReport;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.parquet.ParquetExport;
 import io.nokv.server.s3.S3Upload;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Parameters;
         "Exports the namespace as JSON Lines or Parquet.",
         "Writes one row per name, with its attributes, extended attributes, symlink target and "
                 + "directory quota. The export reads one consistent version, and does not block writes.",
+        "It omits tables, views, snapshots and other objects, and names them in warnings.",
         "nokv load, DuckDB, pandas and Spark can read the result."}, footer = {"",
                 "Example: nokv export names.jsonl.gz --addr 127.0.0.1:8090",
                 "         nokv export names.parquet --mount sets",
@@ -144,6 +146,10 @@ public final class ExportCommand implements Callable<Integer> {
                 : SnapshotVersion.find(namespace, mount != null ? mount : where.config().mount(),
                         path == null ? "/" : path, 0, at,
                         "pass the snapshot's directory with --path (nokv snapshot list shows it)");
+        for (String exported : mounts) {
+            OwnedReport.ofExport(terminal, namespace, exported,
+                    namespace.lookupPath(exported, directory, true, version).inode(), version);
+        }
         long[] names = {0};
         Trees.export(namespace, mounts, directory, version, node -> {
             next.accept(node);

@@ -1,10 +1,5 @@
 package io.nokv.server.cli.transfer;
 
-import io.nokv.content.ContentOptions;
-import io.nokv.content.MountContents;
-import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.exec.recovery.GraceNotice;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
@@ -12,19 +7,12 @@ import io.nokv.server.backup.BackupLocation;
 import io.nokv.server.backup.ClusterRestore;
 import io.nokv.server.backup.Restore;
 import io.nokv.server.backup.RestorePoint;
-import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
-import io.nokv.server.cli.support.NamespacePath;
-import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.trees.SubtreeCopy;
-import io.nokv.server.trees.TableCopy;
 import io.nokv.sqlline.ControlCharacters;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -35,9 +23,9 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv restore}. */
 @Command(name = "restore", description = {
-        "Restores a database, mount or directory from a backup.",
-        "By default, it restores the whole database into a new data directory. With --mount or "
-                + "--path, it restores one mount or directory into an existing database or a running "
+        "Restores a database, mount, directory or table from a backup.",
+        "By default, it restores the whole database into a new data directory. With --mount, "
+                + "--path or --table, it restores only that part into an existing database or a running "
                 + "server, under an unused name.",
         "The whole backup is verified first. If it is damaged, nothing is restored."}, footer = {"",
                 "Example: nokv restore /backup/nokv --data /var/lib/nokv",
@@ -53,20 +41,12 @@ public final class RestoreCommand implements Callable<Integer> {
     private String name;
 
     @Option(names = "--as-of", paramLabel = "TIME", description = "Restores the state at this time, such as 2026-01-31T08:30Z, or version, from the history in the "
-            + "backups. nokv backup --list shows the times that they cover.")
+            + "backups. nokv backup --list shows the times that they cover. With --mount, --path or --table, it also accepts "
+            + "the label or version of any snapshot in the backups.")
     private String asOf;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Restores only this mount. With --path, the default is the configured mount.")
-    private String mount;
-
-    @Option(names = "--path", paramLabel = "P", description = "Restores only this directory tree.")
-    private String path;
-
-    @Option(names = "--to-mount", paramLabel = "MOUNT", description = "The target mount, which is created if necessary. Default: the mount of the same name.")
-    private String toMount;
-
-    @Option(names = "--to", paramLabel = "P", description = "The target directory, which must not exist yet. Default: the original path.")
-    private String to;
+    @Mixin
+    private PartialRestoreArguments part;
 
     @Option(names = "--as-node", description = "Restores only the replicas of the node that cluster.node and cluster.members configure. "
             + "Run the command on each node.")
@@ -85,24 +65,18 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         s3.requireBucketIfGiven(directory);
-        BackupMoment wanted = BackupMoment.parse(asOf);
+        part.validate(asNode, where.address() != null);
+        BackupMoment wanted = BackupMoment.parse(part.isPartial() ? null : asOf);
         try (S3Arguments _ = s3;
                 BackupDirectory backups = new BackupLocation(directory).open(() -> s3.connection(terminal))) {
+            if (part.isPartial()) {
+                new PartialRestoreRun(terminal, part, where, s3, backups).run(name, asOf);
+                return ExitCode.OK;
+            }
             RestorePoint point = wanted.find(backups, name);
             point.warnings().forEach(this::warn);
             Backup backup = point.backup();
             String moment = wanted.describe(backup);
-            if (asNode && (mount != null || path != null)) {
-                throw new CommandFailure(ExitCode.USAGE, "--as-node restores all mounts; omit --mount and --path");
-            }
-            if (mount != null || path != null) {
-                return part(backups, point, moment);
-            }
-            if (to != null || toMount != null || where.address() != null) {
-                throw new CommandFailure(ExitCode.USAGE,
-                        "--addr, --to and --to-mount require --mount or --path; "
-                                + "a whole database can be restored only into an empty data directory (--data)");
-            }
             Path target = where.dataDirectory();
             if (asNode) {
                 ClusterRestore.Share share = Restore.asNode(backups, point, target, where.config());
@@ -132,49 +106,5 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void warn(String warning) {
         terminal.err().println("warning: " + ControlCharacters.escape(warning));
-    }
-
-    private int part(BackupDirectory backups, RestorePoint point, String moment) {
-        String from = mount == null ? where.config().mount() : mount;
-        String directory = path == null ? "/" : path;
-        String target = to == null ? directory : to;
-        byte[] source = NamespacePath.bytes(directory);
-        byte[] place = NamespacePath.bytes(target);
-        try (Database old = Restore.look(backups, point, DatabaseOptions.of(where.config()));
-                OpenNamespace open = where.openOrCreate();
-                MountContents contents = MountContents.open(old.namespace(), from,
-                        ContentOptions.DEFAULT.withS3(s3.settings()))) {
-            String into = toMount == null ? from : toMount;
-            long names = SubtreeCopy.run(contents, source, open.namespace(), into, place, this::warn);
-            terminal.out()
-                    .println(String.format(Locale.ROOT, "restored %s in mount %s from the backup of %s: %,d entries",
-                            target, into,
-                            moment, names));
-            if (directory.equals("/")) {
-                tables(old.namespace(), from, open.namespace(), into, target.equals("/"));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return ExitCode.OK;
-    }
-
-    /** Restores the tables of a whole mount. They belong to no directory, so they follow only a mount that keeps its root. */
-    private void tables(LocalNamespace backup, String from, Namespace target, String into, boolean keepsRoot) {
-        if (!keepsRoot) {
-            try (NamespaceView view = backup.view(0)) {
-                if (!view.tables(from).list().isEmpty()) {
-                    warn("the tables of mount " + from + " were not restored; omit --to to restore them too");
-                }
-            }
-            return;
-        }
-        int count = TableCopy.run(backup, from, target, into, this::warn);
-        if (count > 0) {
-            terminal.out().println(String.format(Locale.ROOT, "restored %,d %s in mount %s", count,
-                    count == 1 ? "table" : "tables", into));
-            warn("the restored files have new inode numbers, but the tables are unchanged; a column that stores inode"
-                    + " numbers still has the old ones, which may now belong to other files");
-        }
     }
 }

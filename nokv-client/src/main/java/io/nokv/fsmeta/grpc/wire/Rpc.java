@@ -7,8 +7,12 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
+import io.nokv.proto.fsmeta.v1.ListOwnedObjectsRequest;
+import io.nokv.proto.fsmeta.v1.ListOwnedObjectsResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
+import io.nokv.proto.fsmeta.v1.RestoreMountRequest;
+import io.nokv.proto.fsmeta.v1.RestoreMountResponse;
 import io.nokv.proto.fsmeta.v1.RestoreTablesRequest;
 import io.nokv.proto.fsmeta.v1.RestoreTablesResponse;
 import java.util.List;
@@ -470,6 +474,16 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setRestoreTables, PipelineCall::getRestoreTables, ReplyCase.RESTORED_TABLES,
             PipelineReply.Builder::setRestoredTables, PipelineReply::getRestoredTables);
 
+    public static final Rpc<RestoreMountRequest, RestoreMountResponse> RESTORE_MOUNT = new Rpc<>(
+            FSMetadataGrpc.getRestoreMountMethod(), Kind.ADMIN, 1, CallCase.RESTORE_MOUNT,
+            PipelineCall.Builder::setRestoreMount, PipelineCall::getRestoreMount, ReplyCase.RESTORED_MOUNT,
+            PipelineReply.Builder::setRestoredMount, PipelineReply::getRestoredMount);
+
+    public static final Rpc<ListOwnedObjectsRequest, ListOwnedObjectsResponse> LIST_OWNED_OBJECTS = new Rpc<>(
+            FSMetadataGrpc.getListOwnedObjectsMethod(), Kind.READ, 1, CallCase.LIST_OWNED_OBJECTS,
+            PipelineCall.Builder::setListOwnedObjects, PipelineCall::getListOwnedObjects, ReplyCase.OWNED_OBJECTS,
+            PipelineReply.Builder::setOwnedObjects, PipelineReply::getOwnedObjects);
+
     public static final Rpc<CheckUsageRequest, CheckUsageResponse> CHECK_USAGE = new Rpc<>(
             FSMetadataGrpc.getCheckUsageMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -515,7 +529,7 @@ public final class Rpc<Q, R> {
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,
-            RESTORE_TABLES, CHECK_DATABASE, PIPELINE);
+            RESTORE_TABLES, RESTORE_MOUNT, LIST_OWNED_OBJECTS, CHECK_DATABASE, PIPELINE);
 
     private final MethodDescriptor<Q, R> method;
     private final String name;

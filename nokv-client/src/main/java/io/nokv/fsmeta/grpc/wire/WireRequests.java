@@ -245,7 +245,7 @@ public final class WireRequests {
     static NewInodeSpec spec(NewInode n) {
         NewInodeSpec.Builder out = NewInodeSpec.newBuilder().setType(WireValues.type(n.type())).setMode(n.mode())
                 .setUid(n.uid()).setGid(n.gid()).setSize(n.size()).setRdev(n.rdev())
-                .setInheritGroup(n.inheritsGroup());
+                .setInheritGroup(n.inheritsGroup()).setRestoredInode(n.number());
         if (n.times() != null) {
             out.setTimes(InodeTimes.newBuilder().setAtimeNs(n.times().atimeNs()).setMtimeNs(n.times().mtimeNs())
                     .setCtimeNs(n.times().ctimeNs()));
@@ -435,7 +435,8 @@ public final class WireRequests {
         }
         return new NewInode(type, n.getMode(), n.getUid(), n.getGid(), n.getSize(), n.getRdev(),
                 n.hasTimes() ? times(n.getTimes()) : null, n.hasTarget() ? n.getTarget().toByteArray() : null,
-                n.getInheritGroup(), n.hasFacts() ? WireValues.facts(n.getFacts()) : SourceFacts.NONE);
+                n.getInheritGroup(), n.hasFacts() ? WireValues.facts(n.getFacts()) : SourceFacts.NONE,
+                n.getRestoredInode());
     }
 
     private static NewInode.Times times(InodeTimes t) {

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MountRestoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -59,8 +60,10 @@ public final class CreatePrimitive {
             MutationResult result = create(m, create, contents.apply(results.size()), parent, effects);
             results.add(result);
             bytes = Math.addExact(bytes, result.entry().attributes().size());
-            // A cluster must not claim this number again after a change of leader.
-            parent = new FoundDirectory(parent.state().withNextInodeAtLeast(result.entry().inode() + 1), 0);
+            if (create.inode().number() == 0) {
+                // A cluster must not claim this number again after a change of leader.
+                parent = new FoundDirectory(parent.state().withNextInodeAtLeast(result.entry().inode() + 1), 0);
+            }
         }
         effects.write();
         return results;
@@ -73,7 +76,9 @@ public final class CreatePrimitive {
         }
         NewInode n = c.inode().inheritsGroup() ? inherited(m, c.parent(), c.inode()) : c.inode();
         boolean directory = n.type() == FileType.DIRECTORY;
-        long inode = m.newInode(directory, c.parent(), parent.state());
+        long kept = c.inode().number();
+        MountRestoreRecord restore = kept == 0 ? null : m.keepInode(directory, kept);
+        long inode = restore == null ? m.newInode(directory, c.parent(), parent.state()) : kept;
         InodeBody body = body(n, m.nowNs(), m.storable(n.facts()));
         if (content != null) {
             body = body.withContent(ContentPrimitive.create(m, inode, content));
@@ -92,13 +97,16 @@ public final class CreatePrimitive {
         if (directory) {
             long mtime = n.times() == null ? m.nowNs() : n.times().mtimeNs();
             long ctime = n.times() == null ? m.nowNs() : n.times().ctimeNs();
-            DirectoryState state = new DirectoryState(0, 0, mtime, ctime, m.changes.numbers.nextInode(inode), 0, 0);
+            long next = restore == null ? m.changes.numbers.nextInode(inode) : inode + restore.fileEnd();
+            DirectoryState state = new DirectoryState(0, 0, mtime, ctime, next, 0, 0);
             m.txn.insert(Keys.directory(m.mount, inode), state.encode());
             m.changes.totals.setParent(m.mount, inode, c.parent());
             m.emptyInStore(inode);
             attributes = NamespaceReads.directoryAttributes(inode, body, 0, new FoundDirectory(state, 0));
         } else {
-            effects.numbered(c.parent(), inode);
+            if (restore == null) {
+                effects.numbered(c.parent(), inode);
+            }
             attributes = NamespaceReads.fileAttributes(inode, body, 1, 0);
         }
         m.event(WatchEvent.Kind.CREATED, c.parent(), c.name(), inode);

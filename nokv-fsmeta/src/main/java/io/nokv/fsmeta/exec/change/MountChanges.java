@@ -6,7 +6,9 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -19,6 +21,7 @@ import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
+import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.ColumnIndexRows;
@@ -28,6 +31,7 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.record.MountRestoreRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
@@ -66,6 +70,8 @@ public final class MountChanges {
     /** The remote reads of a transaction with many steps; null otherwise. */
     private RemoteReads batched;
     private @Nullable String removalPrefix;
+    /** Null until an inode keeps its number. */
+    private @Nullable MountRestoreRecord restore;
 
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
     private @Nullable BoundedCache<Long, Boolean> emptyInStore;
@@ -411,6 +417,30 @@ public final class MountChanges {
     /** The number of a new inode in {@code parent}, whose state the transaction sees as {@code seen}. */
     long newInode(boolean directory, long parent, DirectoryState seen) {
         long inode = directory ? changes.numbers.directory(mount) : changes.numbers.file(mount, parent, seen);
+        assumeNoRows(directory, inode);
+        return inode;
+    }
+
+    /** Checks that a restored inode may keep its number, and returns the restore that has reserved it. */
+    MountRestoreRecord keepInode(boolean directory, long inode) {
+        restore = restore == null ? Restores.ofMount(txn, mount) : restore;
+        if (restore == null || !restore.reserves(inode, directory)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "cannot create inode " + inode + ": no restore has reserved that number in mount "
+                            + reads.mountName);
+        }
+        // A batch in a cluster saves the remote read. The insertion of the row then fails its commit.
+        byte[] key = Keys.inode(mount, inode);
+        if ((batched == null ? txn.get(key) : txn.written(key)) != null) {
+            throw new NamespaceException(Reason.ALREADY_EXISTS,
+                    "inode " + inode + " already exists in mount " + reads.mountName);
+        }
+        // The group of a restored directory may already have the rows of files that were moved out of it.
+        assumeNoRows(false, inode);
+        return restore;
+    }
+
+    private void assumeNoRows(boolean directory, long inode) {
         if (batched != null) {
             // Later steps may read the rows of the new inode, and the store has none.
             // An adopted blob can name a group before its directory exists, so the span ends before the blobs.
@@ -420,7 +450,6 @@ public final class MountChanges {
                     : List.of(Span.ofPrefix(Keys.xattrs(mount, inode)), Span.ofPrefix(Keys.linkNames(mount, inode))))
                     .forEach(batched::assumeEmpty);
         }
-        return inode;
     }
 
     /** Returns a prefetch for many changes in this mount. It includes the rows that they read besides those of their own inodes and names. */

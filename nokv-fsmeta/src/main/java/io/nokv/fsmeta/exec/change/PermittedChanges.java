@@ -216,7 +216,8 @@ final class PermittedChanges {
         }
         return new Creation(new NewInode(n.type(), mode,
                 may.who.uid(), group, n.size(), n.rdev(), n.times(), n.target())
-                .withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())), acls);
+                .withNumber(n.number()).withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())),
+                acls);
     }
 
     private PosixAcl acl(long inode, XattrName name) {

@@ -156,6 +156,21 @@ public final class InodeNumbers {
         }
     }
 
+    /** Raises the cached counter of a directory whose stored {@code nextInode} has been raised to {@code next}. */
+    void skipTo(long mount, long directory, long next) {
+        lock.lock();
+        try {
+            Counter counter = counters.get(new DirectoryKey(mount, directory));
+            if (counter != null) {
+                counter.next = Math.max(counter.next, next);
+            }
+            // A thread that has read the old row must read it again.
+            forgotten++;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether {@code inode}, which {@link #forFile} gave, will never be that of another file. */
     boolean isDurable(long mount, long directory, long inode) {
         lock.lock();

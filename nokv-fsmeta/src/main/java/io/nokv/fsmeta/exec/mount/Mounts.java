@@ -20,10 +20,8 @@ import io.nokv.fsmeta.exec.support.TopicCache;
 import io.nokv.fsmeta.record.CounterListRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.FenceRecord;
-import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
-import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.MountRecord;
@@ -269,8 +267,7 @@ public final class Mounts {
         Topic.REGISTRY.announce(txn, Keys.SYSTEM_MOUNT);
         // The original of a restored database may have had a mount of this name.
         RestoreRecord.Skip skip = Restores.last(txn).total();
-        txn.insert(Keys.groupFence(number),
-                SkippedNumbers.after(new GroupFenceRecord(Inodes.ROOT_GROUP + 1, 0, 0, 0, 0), skip, false).encode());
+        txn.insert(Keys.groupFence(number), SkippedNumbers.ofNewMount(skip).encode());
         InodeBody root = new InodeBody(FileType.DIRECTORY, ROOT_MODE, 0, 0, 0, 0, nowNs, 0, 0, nowNs, null,
                 false);
         txn.insert(Keys.inode(number, Namespace.ROOT_INODE), new InodeRecord.Whole(root, 0, 0).encode());

@@ -30,6 +30,11 @@ public final class SkippedNumbers {
                 MIN_RUNS + (long) entropy.nextInt(MAX_RUNS - MIN_RUNS));
     }
 
+    /** Returns the fence of a mount that has numbered no directory yet. */
+    static GroupFenceRecord ofNewMount(RestoreRecord.Skip skip) {
+        return after(new GroupFenceRecord(Inodes.ROOT_GROUP + 1, 0, 0, 0, 0), skip, false);
+    }
+
     /** Returns the state of a directory after the skip. A directory that reaches the end of its group continues in a new group. */
     public static DirectoryState after(DirectoryState state, RestoreRecord.Skip skip) {
         long next = state.nextInode();

@@ -108,4 +108,12 @@ final class SpreadGroups {
     static boolean hasRoomForArea(GroupFenceRecord fence) {
         return EXACT_GROUPS - fence.next() >= MIN_AREA;
     }
+
+    /** Returns whether the area of a fence, if it has one, is below the fence and is used in whole reservations. */
+    static boolean isValid(GroupFenceRecord fence) {
+        long runs = fence.runBits() < Integer.SIZE ? 1L << fence.runBits() : 0;
+        return fence.firstArea() == 0 || (fence.firstArea() > Inodes.ROOT_GROUP && fence.area() >= fence.firstArea()
+                && runs >= RUNS && fence.area() <= fence.next() - runs * RUN_LENGTH
+                && fence.usedRuns() >= 0 && fence.usedRuns() <= runs && fence.usedRuns() % RUNS == 0);
+    }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,8 @@ public final class ViewTable implements StoredViews {
         return reading.pass(() -> list(mounts.reads(runner.latest(), mount)));
     }
 
-    private static List<StoredView> list(NamespaceReads reads) {
+    /** Returns the views at the version of {@code reads}. */
+    public static List<StoredView> list(NamespaceReads reads) {
         List<StoredView> views = new ArrayList<>();
         PrefixScan.forEach(reads.view, Keys.settings(reads.mount, RowKind.VIEW),
                 (key, row) -> views.add(decode(key, row)));
@@ -86,13 +88,23 @@ public final class ViewTable implements StoredViews {
 
     @Override
     public void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace) {
+        put(mount, new StoredView(name, query, columns, CallContext.current().actorId(), List.of()), _ -> replace);
+    }
+
+    /** Creates a view with its owner and readers, unless the same view exists already. */
+    public void restore(String mount, StoredView view) {
+        put(mount, view, view::equals);
+    }
+
+    private void put(String mount, StoredView view, Predicate<StoredView> mayReplace) {
+        String name = view.name();
         if (!isValidName(name)) {
             throw new NamespaceException(Reason.INVALID_NAME,
                     "a view name must be 1 to " + StoredView.MAX_NAME_BYTES + " bytes long");
         }
         write(mount, name, false, reads -> {
             StoredView old = find(reads, name).orElse(null);
-            if (old != null && !replace) {
+            if (old != null && !mayReplace.test(old)) {
                 throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
             }
             if (old == null && list(reads).size() >= StoredView.MAX_PER_MOUNT) {
@@ -100,8 +112,8 @@ public final class ViewTable implements StoredViews {
                         "a mount may have at most " + StoredView.MAX_PER_MOUNT + " views");
             }
             return old == null
-                    ? new StoredView(name, query, columns, CallContext.current().actorId(), List.of())
-                    : new StoredView(name, query, columns, old.owner(), old.readers());
+                    ? view
+                    : new StoredView(name, view.query(), view.columns(), old.owner(), old.readers());
         });
     }
 

@@ -147,6 +147,9 @@ final class RequestDigest {
         if (n.facts() != null && !n.facts().isEmpty()) {
             n.facts().write(out.u8('F'), 0);
         }
+        if (n.number() != 0) {
+            out.u8('N').u64(n.number());
+        }
     }
 
     private static void name(ByteWriter out, FileName name) {

@@ -74,6 +74,11 @@ public final class SnapshotSchedules {
 
     /** Sets the schedule of a directory, or removes it if all numbers are 0. */
     public SnapshotSchedule set(String name, long root, int hourly, int daily, int weekly) {
+        return set(name, root, hourly, daily, weekly, CallContext.current().actorId());
+    }
+
+    /** Sets a schedule for any owner. That of another user is paused until the user may write to the directory. */
+    public SnapshotSchedule set(String name, long root, int hourly, int daily, int weekly, long owner) {
         for (int kept : List.of(hourly, daily, weekly)) {
             if (kept < 0 || kept > SnapshotSchedule.MAX_KEPT) {
                 throw new NamespaceException(Reason.INVALID_ARGUMENT,
@@ -82,7 +87,7 @@ public final class SnapshotSchedules {
             }
         }
         runner.requireFormat(4, "a snapshot schedule");
-        long owner = CallContext.current().actorId();
+        boolean isOwn = owner == CallContext.current().actorId();
         return attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);
             SortedMap<Long, SnapshotScheduleRecord> all = read(txn, reads.mount);
@@ -97,7 +102,7 @@ public final class SnapshotSchedules {
             }
             mounts.admit(txn, reads.mount, name);
             reads.requireDirectory(root);
-            if (problem(reads, root, owner).equals(NO_PRIVILEGE)) {
+            if (isOwn && problem(reads, root, owner).equals(NO_PRIVILEGE)) {
                 throw new NamespaceException(Reason.NOT_PERMITTED, "the snapshot schedule of directory " + root
                         + " could never run, because a schedule does not have the roles of a token; grant the write"
                         + " privilege or the role to the user, or set the schedule as another user");
@@ -141,7 +146,8 @@ public final class SnapshotSchedules {
                 record.taken().isEmpty() ? 0 : record.taken().getLast().atMillis(), problem, record.owner(), retiring);
     }
 
-    private static SortedMap<Long, SnapshotScheduleRecord> read(View view, long mount) {
+    /** Returns the stored schedules by directory. */
+    public static SortedMap<Long, SnapshotScheduleRecord> read(View view, long mount) {
         SortedMap<Long, SnapshotScheduleRecord> all = new TreeMap<>();
         Map<Long, List<SnapshotScheduleRecord.Taken>> taken = new HashMap<>();
         PrefixScan.forEach(view, Keys.settings(mount, RowKind.SNAPSHOT_SCHEDULE), (key, value) -> {

@@ -70,7 +70,7 @@ record TableCatalog(Txn txn, long mount) {
     }
 
     /** Returns whether a name is free, and makes the commit fail if a view takes it meanwhile. */
-    private boolean claim(String name) {
+    boolean claim(String name) {
         byte[] view = Keys.view(mount, name);
         txn.check(view);
         return txn.get(view) == null && txn.get(TableKeys.name(mount, name)) == null;

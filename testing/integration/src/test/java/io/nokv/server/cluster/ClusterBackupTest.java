@@ -116,6 +116,12 @@ class ClusterBackupTest {
             assertTrue(CapturedRun.of("restore", directory.resolve("backups").toString(), "--mount", "default",
                     "--to-mount", "copy", "--data", directory.resolve("part").toString()).expect(0).out()
                     .contains("in mount copy"));
+            CapturedRun
+                    .of("restore", directory.resolve("backups").toString(), "--mount", "default", "--to-mount", "copy",
+                            "--addr", gateway.grpcAddress())
+                    .expect(0);
+            assertEquals(client.lookup("default", Namespace.ROOT_INODE, FileName.of("imported"), 0).inode(),
+                    client.lookup("copy", Namespace.ROOT_INODE, FileName.of("imported"), 0).inode());
             stopped = cluster.leader();
         }
         backups.add(backup("--data", directory.resolve("n" + stopped).toString()));

@@ -1,6 +1,7 @@
 package io.nokv.server.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -148,7 +149,7 @@ class StoredTablesFormatTest {
                 .of("restore", backups, "--mount", "default", "--to-mount", "copy", "--data", data.toString())
                 .expect(0);
         assertTrue(restore.out().contains("restored 3 tables in mount copy"), restore.out());
-        assertTrue(restore.err().contains("the restored files have new inode numbers"), restore.err());
+        assertFalse(restore.err().contains("the restored files have new inode numbers"), restore.err());
         try (LocalServer server = LocalServer.start(data)) {
             sql(server, "default", "root", "GRANT SELECT ON MOUNT \"copy\" TO ada");
             assertTables(server, "copy");

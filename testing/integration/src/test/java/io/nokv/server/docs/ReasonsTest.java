@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.RenameMode;
@@ -25,6 +26,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceChange;
@@ -302,6 +304,18 @@ class ReasonsTest {
             }
             for (String name : List.of("", "large", "beyond the limit")) {
                 note("RestoreTables", () -> publishTable(mount, name));
+            }
+            for (MountRestore step : List.of(new MountRestore.AddView("", "", List.of(), "", List.of()),
+                    new MountRestore.AddView("v", "", List.of(), "", List.of()),
+                    new MountRestore.Check("", List.of("v"), 1, 0),
+                    new MountRestore.Check("", List.of(), Long.MAX_VALUE, 0),
+                    new MountRestore.Check("", List.of(), 1, 2))) {
+                note("RestoreMount", () -> namespace.restoreMount(mount, step));
+            }
+            for (long inode : inodes) {
+                note("RestoreMount",
+                        () -> namespace.restoreMount(mount, new MountRestore.AddGrant(inode, "none", Privilege.READ)));
+                note("ListOwnedObjects", () -> namespace.ownedObjects(mount, inode, 0));
             }
             note("GetMount", () -> namespace.mount(mount));
             note("ListQuotas", () -> namespace.quotas(mount));

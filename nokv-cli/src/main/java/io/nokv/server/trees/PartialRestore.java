@@ -1,0 +1,110 @@
+package io.nokv.server.trees;
+
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.MountRestore;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.OwnedObjects;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
+import io.nokv.server.backup.BackupMount;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The restore of a mount, a directory or a table into an existing database. It reads the backup and checks the target before its first write.
+ *
+ * @param input identifies the backup and its version, so that a repeated command recognizes its own unfinished work
+ */
+public record PartialRestore(BackupMount source, RestoreTarget target, String input) {
+    /** The numbers of restored entries and tables. */
+    public record Counts(long entries, int tables) {}
+
+    /** Restores one table, and returns its name. */
+    public String table(String name) {
+        try (NamespaceView view = source.namespace().view(source.version())) {
+            TableReader reader = view.tables(source.name());
+            StoredTable table = Optional.ofNullable(reader.find(name))
+                    .or(() -> Optional.ofNullable(reader.find(name.toLowerCase(Locale.ROOT))))
+                    .orElseThrow(() -> missingTable(name));
+            TableCopy copy = new TableCopy(source, reader, target, List.of(table), false);
+            copy.check(input + " table");
+            if (!source.isOriginal(target.create())) {
+                target.warn("any inode numbers in table " + table.name() + " are those of mount " + source.name()
+                        + " in the backup, and may belong to other files in mount " + target.mount);
+            }
+            copy.run();
+            target.reportUnknownUsers();
+            return table.name();
+        }
+    }
+
+    private NamespaceException missingTable(String name) {
+        String others = source.namespace().ownedObjects(source.name(), Namespace.ROOT_INODE, source.version()).stream()
+                .filter(owned -> owned.kind() == OwnedKind.TABLE).map(OwnedObjects::describe).findFirst()
+                .orElse("no tables");
+        return new NamespaceException(Reason.NOT_FOUND,
+                "there is no table " + name + " in the backup of mount " + source.name()
+                        + ", which has " + others + "; choose an earlier state with --backup or --as-of");
+    }
+
+    /** Restores the directory {@code from} as {@code to}, which must not exist or must be the root of an empty mount. */
+    public Counts tree(MountContents contents, byte[] from, byte[] to, boolean withGrants) {
+        long top = source.namespace().lookupPath(source.name(), from, true, source.version()).inode();
+        boolean isWhole = top == Namespace.ROOT_INODE && EntryPath.of(to).name() == null;
+        ObjectCopy objects = new ObjectCopy(source, target, top, isWhole, withGrants);
+        try (NamespaceView view = source.namespace().view(source.version());
+                SubtreeCopy files = new SubtreeCopy(source, contents, target, to)) {
+            TableReader reader = view.tables(source.name());
+            List<StoredTable> all = reader.list();
+            TableCopy tables = new TableCopy(source, reader, target, isWhole ? all : List.of(), isWhole);
+            files.prepare(top);
+            tables.check(input);
+            objects.reportOmitted();
+
+            target.create();
+            files.adoptBlobs(top == Namespace.ROOT_INODE);
+            MissingParents.create(source, EntryPath.of(from), target, EntryPath.of(to));
+            Begun begun = isWhole ? begin(files.fileEnd()) : new Begun(false, "only a whole mount keeps them");
+            if (begun.reasonToRenumber != null && (isWhole || !all.isEmpty())) {
+                target.warn("the restored files have new inode numbers, because " + begun.reasonToRenumber
+                        + "; a column that stores inode numbers still has the old ones, which may now belong to other files");
+            }
+            int[] copiedTables = {0};
+            long entries = files.write(begun.reasonToRenumber == null, copy -> {
+                copiedTables[0] = tables.run();
+                objects.copySettings(copy);
+            });
+            if (begun.needsFinish) {
+                target.send(new MountRestore.Finish());
+            }
+            if (isWhole) {
+                objects.copySchedules();
+            }
+            target.reportUnknownUsers();
+            return new Counts(entries, copiedTables[0]);
+        }
+    }
+
+    private record Begun(boolean needsFinish, @Nullable String reasonToRenumber) {}
+
+    private Begun begin(long fileEnd) {
+        try {
+            return new Begun(true, target.send(source.begin(input, fileEnd)) > 0
+                    ? null
+                    : "mount " + target.mount + " has issued numbers before, and only a new mount keeps them");
+        } catch (NamespaceException e) {
+            return new Begun(false, switch (e.reason()) {
+                case UNSUPPORTED -> "keeping them requires release 0.6.0 on every server";
+                case NOT_PERMITTED -> "keeping them requires a superuser";
+                default -> throw e;
+            });
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.fsmeta.api.MountRestore;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredView;
+import io.nokv.fsmeta.api.TableRestore;
+import io.nokv.fsmeta.api.User;
+import io.nokv.fsmeta.exec.mount.KeptNumbers;
+import io.nokv.fsmeta.exec.mount.ViewTable;
+import io.nokv.fsmeta.exec.table.TableRestores;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The execution of one {@link MountRestore}. Used once. */
+final class MountRestoreStep {
+    private final NamespaceParts parts;
+    private final CallGate gate;
+    private final String mount;
+    private final List<String> names = new ArrayList<>();
+
+    MountRestoreStep(NamespaceParts parts, CallGate gate, String mount) {
+        this.gate = gate;
+        this.parts = parts;
+        this.mount = mount;
+    }
+
+    MountRestore.Result run(MountRestore step) {
+        parts.runner.requireFormat(6, "restoring the inode numbers and the objects of a mount");
+        TableRestores tables = new TableRestores(parts.runner, parts.attempts, parts.mounts, parts.users);
+        KeptNumbers numbers = new KeptNumbers(parts.attempts, parts.mounts, parts.numbers, parts.policies.numbering(),
+                parts.ports.entropy());
+        long number = 0;
+        switch (step) {
+            case MountRestore.Check check -> names.addAll(tables.check(mount, check));
+            case MountRestore.Begin begin -> number = numbers.begin(mount, begin);
+            case MountRestore.ReserveTableIds reserve -> number = tables.reserve(mount, reserve.count());
+            case MountRestore.AddView view -> add(view);
+            case MountRestore.AddIndex index ->
+                parts.indexes.ofColumns(gate::change).create(mount, index.name(), index.table(), index.keys());
+            case MountRestore.AddSchedule schedule -> add(schedule);
+            case MountRestore.AddGrant grant ->
+                parts.users.grant(grant.grantee(), mount, grant.directory(), grant.privilege());
+            case MountRestore.Finish _ -> numbers.finish(mount);
+        }
+        return new MountRestore.Result(number, names);
+    }
+
+    private void add(MountRestore.AddView view) {
+        List<Long> readers = view.readers().stream()
+                .flatMap(name -> name.equals(TableRestore.PUBLIC) ? Stream.of(StoredView.PUBLIC) : idOf(name).stream())
+                .sorted().toList();
+        new ViewTable(parts.runner, parts.attempts, parts.mounts, parts.users, gate::call, gate::change).restore(
+                mount,
+                new StoredView(view.name(), view.query(), view.columns(), idOf(view.owner()).orElse(Principals.NO_ID),
+                        readers));
+    }
+
+    /** Requires the owner, because any writer could change a schedule without one. */
+    private void add(MountRestore.AddSchedule schedule) {
+        long owner = idOf(schedule.owner()).orElse(Principals.NO_ID);
+        if (!names.isEmpty()) {
+            throw new NamespaceException(Reason.NOT_FOUND, "there is no user " + schedule.owner());
+        }
+        parts.schedules.set(mount, schedule.directory(), schedule.hourly(), schedule.daily(), schedule.weekly(), owner);
+    }
+
+    private Optional<Long> idOf(String name) {
+        User user = parts.users.find(name);
+        if (user == null && !name.isEmpty()) {
+            names.add(name);
+        }
+        return Optional.ofNullable(user).map(User::id);
+    }
+}
