@@ -42,6 +42,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -51,18 +52,30 @@ import picocli.CommandLine.Spec;
                 "  nokv quickstart            imports /usr/share and opens the SQL shell",
                 "  nokv COMMAND --help        shows the options of a command, and an example"})
 final class NokvCommand implements Runnable {
-    private static final List<Class<?>> COMMANDS = List.of(QuickstartCommand.class, SqlCommand.class,
-            ServerCommand.class, ClusterCommand.class, MigrateCommand.class, ImportCommand.class, MountCommand.class,
-            BlobsCommand.class, QuotaCommand.class, UserCommand.class, SnapshotCommand.class, DraftCommand.class,
-            PushCommand.class, PullCommand.class,
-            RemoveCommand.class,
-            AttributeCommands.Chown.class, AttributeCommands.Chmod.class, AuthorityCommand.class, TrashCommand.class,
-            BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class,
-            ExportCommand.class,
-            LoadCommand.class, StatsCommand.class,
-            ExecutionCommand.class, ConfigCommand.class, DoctorCommand.class, McpCommand.class, S3Command.class,
-            FuseCommand.class, RelayCommand.class, FsckCommand.class,
-            ManifestCommand.class, VlogCommand.class, VersionCommand.class, HelpCommand.class);
+    /** The commands of one job, which the help lists under a heading. */
+    private record Group(String heading, List<Class<?>> commands) {}
+
+    private static final List<Group> GROUPS = List.of(
+            new Group("Start here",
+                    List.of(QuickstartCommand.class, SqlCommand.class, ServerCommand.class, VersionCommand.class,
+                            HelpCommand.class)),
+            new Group("Index existing storage",
+                    List.of(ImportCommand.class, LoadCommand.class, ExportCommand.class, RelayCommand.class,
+                            McpCommand.class)),
+            new Group("Version datasets",
+                    List.of(PushCommand.class, PullCommand.class, SnapshotCommand.class, DraftCommand.class)),
+            new Group("Serve files", List.of(FuseCommand.class, S3Command.class, BlobsCommand.class)),
+            new Group("Manage the namespace",
+                    List.of(MountCommand.class, UserCommand.class, QuotaCommand.class, RemoveCommand.class,
+                            TrashCommand.class, AttributeCommands.Chown.class, AttributeCommands.Chmod.class)),
+            new Group("Back up and restore",
+                    List.of(BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class)),
+            new Group("Operate servers",
+                    List.of(ClusterCommand.class, MigrateCommand.class, ConfigCommand.class, DoctorCommand.class,
+                            StatsCommand.class, FsckCommand.class)),
+            new Group("Inspect internals",
+                    List.of(ManifestCommand.class, VlogCommand.class, ExecutionCommand.class, AuthorityCommand.class)));
+    private static final List<Class<?>> COMMANDS = GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
 
     @Spec
     private CommandSpec spec;
@@ -77,7 +90,22 @@ final class NokvCommand implements Runnable {
         TerminalFactory factory = new TerminalFactory(terminal);
         CommandLine line = new CommandLine(new NokvCommand(), factory);
         (named.isEmpty() ? COMMANDS : named).forEach(command -> line.addSubcommand(new CommandLine(command, factory)));
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groupedCommands());
         return line;
+    }
+
+    private static String groupedCommands() {
+        StringBuilder text = new StringBuilder();
+        for (Group group : GROUPS) {
+            text.append("%n%s:%n".formatted(group.heading()));
+            for (Class<?> type : group.commands()) {
+                Command command = type.getAnnotation(Command.class);
+                String[] summary = command.header().length > 0 ? command.header() : command.description();
+                text.append("  %-14s %s%n".formatted(command.name(), summary[0]));
+            }
+        }
+        return text.toString();
     }
 
     @Override
