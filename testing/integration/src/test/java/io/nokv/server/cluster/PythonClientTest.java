@@ -120,13 +120,22 @@ class PythonClientTest {
     @Tag(Tier.SLOW)
     void aReleasedPackagePassesItsOwnTests(Release release) throws Exception {
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
-        Path project = release.tree().resolve("clients/python");
+        Path project = release.unpack(directory.resolve("release")).resolve("clients/python");
         // Its stubs are compared with the schema of its own release.
         Path descriptor = directory.resolve("released-descriptor");
         run(PYTHON, "-B", "-c", "import sys; sys.path.insert(0, sys.argv[1]); from nokv.fsmeta.v1 import fsmeta_pb2;"
                 + " open(sys.argv[2], 'wb').write(fsmeta_pb2.DESCRIPTOR.serialized_pb)",
                 project.resolve("src").toString(), descriptor.toString());
         runTests(PYTHON, project, Files.readAllBytes(descriptor));
+    }
+
+    /** The tests of a release stand for the programs that its users wrote. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theCurrentPackagePassesTheTestsOfARelease(Release release) throws Exception {
+        requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
+        runModule(PYTHON, PACKAGE, schema(), 2, "unittest", "discover", "--verbose", "--start-directory",
+                release.pythonTests(directory.resolve("release")).toString());
     }
 
     private static byte[] schema() {

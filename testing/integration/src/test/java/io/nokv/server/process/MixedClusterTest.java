@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -26,8 +29,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -146,44 +151,71 @@ class MixedClusterTest {
                 assertEquals(release.version().equals("0.3.0"), warnings.contains("this backup holds no blobs"),
                         warnings);
                 CapturedRun.of("backup", backup, "--verify").expect(0);
-                assertFormat5WaitsForTheLastNode(cluster, release, upgraded, to);
+                assertNewFormatsWaitForTheLastNode(cluster, release, upgraded, to);
             }
         }
     }
 
-    /** Starts with only node 0 upgraded. A cluster of 0.4.0 keeps the features of format 4 meanwhile. */
-    private static void assertFormat5WaitsForTheLastNode(StormCluster cluster, Release release, Namespace upgraded,
+    /** Starts with only node 0 upgraded. The cluster keeps the features of its release's format meanwhile. */
+    private static void assertNewFormatsWaitForTheLastNode(StormCluster cluster, Release release, Namespace upgraded,
             long directory) throws Exception {
         for (int node = 0; node < StormCluster.NODES; node++) {
             cluster.drain(node, false);
         }
+        boolean hasFormat5 = !List.of("0.3.0", "0.4.0").contains(release.version());
+        if (hasFormat5) {
+            useFormat5(cluster, upgraded, directory);
+        }
         for (int node = 1; node < StormCluster.NODES; node++) {
-            String message = assertThrows(NamespaceException.class, () -> fix(upgraded, directory)).getMessage();
-            assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
-            for (String text : TABLE_STATEMENTS) {
-                message = assertThrows(SQLException.class, () -> execute(cluster, text)).getMessage();
-                assertTrue(message.contains("requires release 0.5.0 or later on every node"), message);
+            if (hasFormat5) {
+                assertRequires("0.6.0", NamespaceException.class, () -> mergeWithLabel(upgraded));
+            } else {
+                assertRequires("0.5.0", NamespaceException.class, () -> fix(upgraded, directory));
+                assertRequires("0.5.0", NamespaceException.class, () -> draft(upgraded, directory));
+                TABLE_STATEMENTS
+                        .forEach(text -> assertRequires("0.5.0", SQLException.class, () -> execute(cluster, text)));
             }
-            message = assertThrows(NamespaceException.class, () -> draft(upgraded, directory)).getMessage();
-            assertTrue(message.contains("a draft requires release 0.5.0"), message);
-            if (release.version().equals("0.4.0")) {
+            if (!release.version().equals("0.3.0")) {
                 assertNotEquals(0,
                         upgraded.sources().change(MOUNT, mkdir(upgraded, "followed" + node), CLAIM).lease().token());
             }
+            // A node of the earlier release would report a row of a later format.
+            CapturedRun.of("fsck", "--addr", "127.0.0.1:" + cluster.grpcPorts().get(node)).expect(0);
             cluster.upgrade(node);
         }
-        Await.until("format 5 to be active", () -> {
+        if (!hasFormat5) {
+            useFormat5(cluster, upgraded, directory);
+        }
+        awaitActivation("0.6.0", () -> mergeWithLabel(upgraded).merged());
+    }
+
+    private static void assertRequires(String release, Class<? extends Exception> type, Executable call) {
+        String message = assertThrows(type, call).getMessage();
+        assertTrue(message.contains("requires release " + release + " or later on every node"), message);
+    }
+
+    private static void awaitActivation(String release, BooleanSupplier call) {
+        Await.until("the format of " + release + " to be active", () -> {
             try {
-                return fix(upgraded, directory).isFixed();
+                return call.getAsBoolean();
             } catch (NamespaceException e) {
-                assertTrue(e.getMessage().contains("requires release 0.5.0"), e.getMessage());
+                assertTrue(e.getMessage().contains("requires release " + release), e.getMessage());
                 return false;
             }
         });
-        assertEquals(List.of(draft(upgraded, directory)), upgraded.drafts().list(MOUNT));
+    }
+
+    private static void useFormat5(StormCluster cluster, Namespace namespace, long directory) throws SQLException {
+        awaitActivation("0.5.0", () -> fix(namespace, directory).isFixed());
+        assertEquals(List.of(draft(namespace, directory)), namespace.drafts().list(MOUNT));
         for (String text : TABLE_STATEMENTS) {
             execute(cluster, text);
         }
+    }
+
+    private static MergeResult mergeWithLabel(Namespace namespace) {
+        return namespace.drafts().merge(MOUNT, namespace.drafts().list(MOUNT).getFirst().inode(),
+                MergeOptions.DEFAULT.withLabel(new CommitLabel("v2", "", "")), _ -> {});
     }
 
     private static void execute(StormCluster cluster, String text) throws SQLException {

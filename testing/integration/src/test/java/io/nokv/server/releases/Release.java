@@ -1,6 +1,7 @@
 package io.nokv.server.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.Programs;
@@ -76,16 +77,38 @@ public record Release(String version, String commit) {
     public Path tree() throws IOException, InterruptedException {
         Path tree = Path.of(System.getProperty("nokv.releases", Programs.installed("releases").toString()), commit);
         if (!Files.exists(tree.resolve(".nokv-build/class-path"))) {
-            requireCommit();
-            Files.createDirectories(tree);
-            Path archive = tree.resolve("sources.tar");
-            run(Map.of(), "git", "archive", "--output", archive.toString(), commit);
-            run(Map.of(), "tar", "-xf", archive.toString(), "-C", tree.toString());
-            Files.delete(archive);
+            unpack(tree);
             run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", "off"),
                     tree.resolve("nokv").toString(), "build");
         }
         return tree;
+    }
+
+    /** Writes the commit's files into {@code tree}, and returns it. */
+    public Path unpack(Path tree) throws IOException, InterruptedException {
+        requireCommit();
+        Path archive = Files.createDirectories(tree).resolve("sources.tar");
+        run(Map.of(), "git", "archive", "--output", archive.toString(), commit);
+        run(Map.of(), "tar", "-xf", archive.toString(), "-C", tree.toString());
+        Files.delete(archive);
+        return tree;
+    }
+
+    /** Unpacks the release into {@code tree}, and returns the directory of its Python tests. Disables those that are listed as outdated. */
+    public Path pythonTests(Path tree) throws IOException, InterruptedException {
+        Path tests = unpack(tree).resolve("clients/python/tests");
+        for (String line : lines(RECORDS.resolve("outdated-python-tests.txt"))) {
+            String[] fields = line.split(" \\| ", -1);
+            if (fields[0].equals(version)) {
+                Path module = tests.resolve(fields[1] + ".py");
+                String source = Files.readString(module);
+                String definition = "def " + fields[2] + "(";
+                assertTrue(fields.length == 4 && source.contains(definition),
+                        "needs an existing test and a reason: " + line);
+                Files.writeString(module, source.replace(definition, "def outdated_" + fields[2] + "("));
+            }
+        }
+        return tests;
     }
 
     /** Fetches the commit if a shallow clone lacks it. Skips the test, also in CI, if it is still missing. */
