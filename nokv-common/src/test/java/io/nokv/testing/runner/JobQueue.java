@@ -2,11 +2,14 @@ package io.nokv.testing.runner;
 
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -16,14 +19,28 @@ import java.util.stream.Collectors;
 final class JobQueue {
     private final List<Job> waiting;
     private final Map<Integer, TestModule> moduleOfLane = new HashMap<>();
+    private final Optional<BooleanSupplier> hasTime;
 
     /** Orders the jobs so that the short ones come last, which lets the lanes finish together. */
     JobQueue(List<Job> jobs) {
         Map<TestModule, Integer> sizes = jobs.stream()
                 .collect(Collectors.groupingBy(Job::module, Collectors.summingInt(Job::tests)));
+        hasTime = Optional.empty();
         waiting = new ArrayList<>(jobs);
         waiting.sort(Comparator.comparingInt((Job job) -> -sizes.get(job.module()))
                 .thenComparing(job -> job.module().name()).thenComparing(job -> !isLong(job)));
+    }
+
+    /** Creates a queue with a time limit. Its order is random, without regard to modules, so that repeated runs reach every job. */
+    JobQueue(List<Job> jobs, Random random, BooleanSupplier hasTime) {
+        this.hasTime = Optional.of(hasTime);
+        waiting = new ArrayList<>(jobs);
+        Collections.shuffle(waiting, random);
+    }
+
+    /** Returns the number of jobs that the time limit has kept from starting. */
+    synchronized int outOfTime() {
+        return hasTime.isPresent() && !hasTime.get().getAsBoolean() ? waiting.size() : 0;
     }
 
     private static boolean isLong(Job job) {
@@ -36,6 +53,12 @@ final class JobQueue {
 
     /** Removes and returns the next job of a lane, or nothing if the lane is done. */
     synchronized Optional<Job> take(int lane) {
+        if (hasTime.isPresent()) {
+            Optional<Job> first = waiting.stream().filter(job -> lane == 0 || !isCluster(job)).findFirst()
+                    .filter(_ -> hasTime.get().getAsBoolean());
+            first.ifPresent(waiting::remove);
+            return first;
+        }
         boolean takesClusters = lane == 0 && waiting.stream().anyMatch(JobQueue::isCluster);
         List<Job> allowed = waiting.stream().filter(job -> isCluster(job) == takesClusters).toList();
         TestModule current = moduleOfLane.remove(lane);

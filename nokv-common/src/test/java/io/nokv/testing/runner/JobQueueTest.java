@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +26,19 @@ class JobQueueTest {
     void lanesShareAModuleOnlyAtTheEndAndLongTestsStartFirst() {
         assertEquals(List.of("long", "other", "a", "b", "-"), take(List.of(job("small", "other"), job("large", "a"),
                 job("large", "b"), job("large", "long", Tier.INTEGRATION)), 0, 1, 1, 0, 1));
+    }
+
+    @Test
+    void noJobStartsAfterTheTimeLimit() {
+        AtomicBoolean hasTime = new AtomicBoolean(true);
+        JobQueue queue = new JobQueue(List.of(job("m", "cluster", Tier.CLUSTER), job("m", "server")), new Random(1),
+                hasTime::get);
+        assertEquals("server", queue.take(1).orElseThrow().className());
+        assertEquals(Optional.empty(), queue.take(1));
+        assertEquals(0, queue.outOfTime());
+        hasTime.set(false);
+        assertEquals(Optional.empty(), queue.take(0));
+        assertEquals(1, queue.outOfTime());
     }
 
     @Test

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +39,7 @@ final class Report {
     private final List<String> failures = new ArrayList<>();
     private final List<Timing> timings = new ArrayList<>();
     private final Set<Job> failedJobs = new HashSet<>();
+    private final Map<Job, List<Event>> eventsOfRunningJobs = new HashMap<>();
     private int finishedJobs;
     private int passed;
     private int skipped;
@@ -56,6 +59,7 @@ final class Report {
     synchronized void add(Job job, Event event) {
         append("results.tsv", String.join("\t", event.kind().name().toLowerCase(Locale.ROOT), job.module().name(),
                 event.test(), event.kind() == Kind.FAILED ? "" : event.detail()) + "\n");
+        eventsOfRunningJobs.computeIfAbsent(job, _ -> new ArrayList<>()).add(event);
         switch (event.kind()) {
             case PASSED -> passed++;
             case SKIPPED -> {
@@ -84,15 +88,20 @@ final class Report {
         }
     }
 
-    synchronized void finished() {
+    synchronized void finished(Job job) {
+        append("TEST-" + job.module().name().replace('/', '-') + "-" + job.className() + ".xml",
+                XmlReport.of(job, Objects.requireNonNullElse(eventsOfRunningJobs.remove(job), List.of())));
         finishedJobs++;
         if (jobs > 1 && finishedJobs * PROGRESS_STEPS / jobs > (finishedJobs - 1) * PROGRESS_STEPS / jobs) {
             out.printf(Locale.ROOT, "%6s  %d of %d classes, %d tests%n", elapsed(), finishedJobs, jobs, passed);
         }
     }
 
-    /** Prints the summary, and returns whether every job has run without a failure. */
-    synchronized boolean summarize() {
+    /** Prints the summary, and returns whether every job has run without a failure, except those for which no time was left. */
+    synchronized boolean summarize(int jobsOutOfTime) {
+        if (jobsOutOfTime > 0) {
+            out.println("\nNot started within the time limit: " + jobsOutOfTime + " of " + jobs + " classes");
+        }
         if (jobs > SLOWEST_CLASSES) {
             out.println("\nSlowest classes:");
             timings.stream().sorted(Comparator.comparingLong(Timing::millis).reversed()).limit(SLOWEST_CLASSES)
@@ -108,7 +117,7 @@ final class Report {
         }
         out.println("\nThe tests took " + elapsed() + ". Their output and results are in " + directory);
         out.println(passed + " passed, " + failures.size() + " failed, " + skipped + " skipped");
-        return failures.isEmpty() && finishedJobs == jobs;
+        return failures.isEmpty() && finishedJobs + jobsOutOfTime == jobs;
     }
 
     private String elapsed() {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -68,6 +69,16 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
     /** Returns the time after which a test counts as hanging, and fails with a thread dump. */
     Duration timeout() {
         return mayRunSlowTests() || isDebugged() ? Duration.ofDays(1) : Duration.ofMinutes(15);
+    }
+
+    /** Returns the time after which no further class starts, from {@code -Dnokv.minutes}. */
+    Optional<Duration> timeLimit() {
+        return ownJvmOptions.stream().filter(option -> option.startsWith("-Dnokv.minutes=")).findFirst().map(option -> {
+            if (!option.matches(".*=[1-9]\\d{0,5}")) {
+                throw new IllegalArgumentException(option + " must be a positive number of minutes");
+            }
+            return Duration.ofMinutes(Long.parseLong(option.substring(option.indexOf('=') + 1)));
+        });
     }
 
     /** Returns the number of JVMs that run at a time. Tests in real time get few, because they start servers with several threads each. */

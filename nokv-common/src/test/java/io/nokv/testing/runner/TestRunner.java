@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -57,7 +58,10 @@ public final class TestRunner {
         Report report = new Report(out, emptyLogDirectory(), jobs.size());
         out.println("Running " + options.suite().label() + " tests: " + jobs.size()
                 + (jobs.size() == 1 ? " class" : " classes"));
-        JobQueue queue = new JobQueue(jobs);
+        long start = System.nanoTime();
+        JobQueue queue = options.timeLimit()
+                .map(limit -> new JobQueue(jobs, new Random(), () -> System.nanoTime() - start < limit.toNanos()))
+                .orElseGet(() -> new JobQueue(jobs));
         List<Callable<Void>> lanes = new ArrayList<>();
         for (int i = 0; i < options.lanes(); i++) {
             int lane = i;
@@ -71,7 +75,7 @@ public final class TestRunner {
                 lane.get();
             }
         }
-        return report.summarize() ? 0 : 1;
+        return report.summarize(queue.outOfTime()) ? 0 : 1;
     }
 
     private Path emptyLogDirectory() throws IOException {
@@ -95,7 +99,7 @@ public final class TestRunner {
                     Job job = next.get();
                     isAlive = worker.run(job, options.timeout().plus(KILL_DELAY), report.logOf(job),
                             event -> report.add(job, event));
-                    report.finished();
+                    report.finished(job);
                     next = queue.take(lane);
                 }
             }

@@ -13,11 +13,14 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.Element;
 
 /** Runs the runner and its workers on a source tree with one small module. */
 @Tag(Tier.SYSTEM)
@@ -122,6 +125,22 @@ class TestRunnerTest {
         assertFalse(result.output().contains("SEVERE"), result.output());
         assertEquals("SEVERE: expected\n",
                 Files.readString(root.resolve(".nokv-build/test-logs/default/ToolsTest.log")));
+    }
+
+    @Test
+    void eachClassHasAnXmlReport() throws Exception {
+        compile("MixedTest", """
+                @Test void passes() {}
+                @Test void fails() { Assertions.fail("<a>&" + (char) 0); }
+                @Test void skips() { Assumptions.abort("no " + '"' + "tool"); }
+                """);
+        assertEquals(1, run("default", "", "-Dnokv.minutes=60").code());
+        Element suite = DocumentBuilderFactory.newInstance().newDocumentBuilder()
+                .parse(root.resolve(".nokv-build/test-logs/default/TEST-m-MixedTest.xml").toFile())
+                .getDocumentElement();
+        assertEquals(List.of("3", "1", "1"),
+                Stream.of("tests", "failures", "skipped").map(suite::getAttribute).toList());
+        assertTrue(suite.getElementsByTagName("failure").item(0).getTextContent().contains("<a>&?"));
     }
 
     @Test
