@@ -40,10 +40,16 @@ public record S3Events(S3Address source, Hints hints) {
                 event = JSON.readTree(event.path("Message").asText());
             }
             for (JsonNode record : event.path("Records")) {
-                add(record.path("s3"), URLDecoder.decode(keyOf(record.path("s3")), UTF_8),
-                        record.path("eventName").asText(), record.at("/userIdentity/principalId").asText(""));
+                JsonNode change = record.path("s3");
+String type = record.path("eventName").asText();
+String principal = record.at("/userIdentity/principalId").asText("");
+if (record.path("eventSource").asText().equals("ceph:s3")) {
+addEitherForm(change, type, principal);
+} else {
+add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);
+}
             }
-            addEitherForm(event.path("detail"), event.path("detail-type").asText());
+            addEitherForm(event.path("detail"), event.path("detail-type").asText(), event.at("/detail/requester").asText(""));
             return event.isMissingNode() || event.path("Records").isArray() || event.has("detail")
                     || event.path("Event").asText().equals("s3:TestEvent");
         } catch (IOException | IllegalArgumentException _) {
@@ -55,9 +61,8 @@ public record S3Events(S3Address source, Hints hints) {
         return change.at("/object/key").asText();
     }
 
-    /** A key from EventBridge may or may not be URL-encoded. A hint for the wrong form costs only a request. */
-    private void addEitherForm(JsonNode change, String type) {
-        String principal = change.path("requester").asText("");
+    /** A key from EventBridge or Ceph may or may not be URL-encoded. A hint for the wrong form costs only a request. */
+    private void addEitherForm(JsonNode change, String type, String principal) {
         add(change, keyOf(change), type, principal);
         try {
             add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);

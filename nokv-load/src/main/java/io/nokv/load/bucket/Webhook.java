@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -27,7 +28,7 @@ public final class Webhook implements AutoCloseable {
     private final byte[] secret;
     private final S3Events events;
 
-    /** Starts to listen. A request must have {@code secret} in its Authorization header, alone or after "Bearer". */
+    /** Starts to listen. A request must have {@code secret} in its Authorization header, alone, after "Bearer", or as a Basic password. */
     public Webhook(InetSocketAddress address, String secret, S3Events events) {
         this.secret = secret.getBytes(UTF_8);
         this.events = events;
@@ -50,9 +51,23 @@ public final class Webhook implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    private int handle(HttpExchange exchange) throws IOException {
+    /** Returns the token in an Authorization header. Ceph can send only the user and the password of its endpoint's URL. */
+private byte[] token(String header) {
+byte[] plain = header.replaceFirst("(?i)^Bearer +", "").getBytes(UTF_8);
+if (!header.matches("(?i)Basic .*") || MessageDigest.isEqual(secret, plain)) {
+return plain;
+}
+try {
+String credentials = new String(Base64.getDecoder().decode(header.substring(header.indexOf(' ')).strip()), UTF_8);
+return credentials.substring(credentials.indexOf(':') + 1).getBytes(UTF_8);
+} catch (IllegalArgumentException _) {
+return plain;
+}
+}
+
+private int handle(HttpExchange exchange) throws IOException {
         String given = exchange.getRequestHeaders().getFirst("Authorization");
-        if (given == null || !MessageDigest.isEqual(secret, given.replaceFirst("(?i)^Bearer +", "").getBytes(UTF_8))) {
+        if (given == null || !MessageDigest.isEqual(secret, token(given))) {
             String cause = given == null ? "the request has no Authorization header" : "the secret is wrong";
             failedLogins.log(FailedLogins.addressOf(exchange.getRemoteAddress()), "", cause);
             // Probes of load balancers are no events.

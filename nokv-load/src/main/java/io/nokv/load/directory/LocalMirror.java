@@ -116,6 +116,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     /** The time of the hint that has led to the current write, or {@link Hints#NEVER} for a write of the comparison. */
     private volatile long writeCause;
     private volatile boolean lacksAccessTimes;
+private volatile boolean isShared;
     private boolean followsLoss;
     /** Whether a write has exceeded a limit since the start of the last comparison. */
     private boolean lacksEntries;
@@ -227,7 +228,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public boolean receivesEvents() {
-        return !lacksWatches && !lackedWatches;
+        return !lacksWatches && !lackedWatches && !(isShared && watches != null);
     }
 
     /** The hints for both paths of the move remain, and would delete the entry at the old one with its labels. */
@@ -258,7 +259,7 @@ public final class LocalMirror implements Mirror, TreeSource {
             for (String path : directories) {
                 if (arrived.size() >= MAX_PENDING_DIRECTORIES) {
                     context.hints().lose();
-                } else if (batch.paths().getOrDefault(path, true) || edits.directory(stored, path) == 0) {
+                } else if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true) || edits.directory(stored, path) == 0) {
                     arrivals.add(path, batch.since());
                     arrived.put(path, new Arrival(batch.since(), Hints.NEVER));
                 }
@@ -444,7 +445,7 @@ public final class LocalMirror implements Mirror, TreeSource {
         repaired = 0;
         comparisonStart = Hints.now();
         comparison.add("", comparisonStart);
-        checkAccessTimes();
+        checkFileSystems();
     }
 
     @Override
@@ -475,7 +476,7 @@ public final class LocalMirror implements Mirror, TreeSource {
             moved.close();
             labels = null;
             clearConditions();
-            checkAccessTimes();
+            checkFileSystems();
         }
         return isBusy;
     }
@@ -531,9 +532,10 @@ public final class LocalMirror implements Mirror, TreeSource {
         return absences.values().stream().mapToLong(Absence::since).min().orElse(Hints.NEVER);
     }
 
-    private void checkAccessTimes() {
-        lacksAccessTimes = Stream.concat(Stream.of(""), mounts.paths().stream())
-                .anyMatch(path -> FileSystems.lacksAccessTimes(entries.localPath(BytePaths.bytes(path))));
+    private void checkFileSystems() {
+        List<byte[]> roots = Stream.concat(Stream.of(""), mounts.paths().stream()).map(path -> entries.localPath(BytePaths.bytes(path))).toList();
+lacksAccessTimes = roots.stream().anyMatch(FileSystems::lacksAccessTimes);
+isShared = roots.stream().anyMatch(FileSystems::isShared);
     }
 
     @Override

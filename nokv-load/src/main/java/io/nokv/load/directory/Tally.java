@@ -10,7 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The counts and warnings of an import's source. Entries are counted by the reading thread, and failures by any thread. */
 final class Tally {
-    private final AtomicLong entries = new AtomicLong();
+    private static final long ORDINARY_BYTES = 1L << 56;
+
+private final AtomicLong entries = new AtomicLong();
     private volatile byte[] directory = new byte[0];
     private long directories;
     private long files;
@@ -57,7 +59,12 @@ final class Tally {
         bytes += size;
     }
 
-    void excluded() {
+    /** Returns whether a file is so large that it would leave the namespace's total size no room for ordinary files. */
+boolean overflows(long size) {
+return size > ORDINARY_BYTES && size > Long.MAX_VALUE - ORDINARY_BYTES - bytes;
+}
+
+void excluded() {
         excluded++;
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows that {@code find -printf FORMAT} wrote. The format is compiled to a regular expression over the bytes of a record. */
 final class FindRows implements RowSource {
-    private static final Pattern TOKEN = Pattern.compile("(?s)%([-#0 +]*)(\\d*)([ABCT].|.)|\\\\([0-7]{1,3}|.)|.");
+    private static final Pattern TOKEN = Pattern.compile("(?s)%([-#0 +]*)(\\d*)([ABCTL].|.)|\\\\([0-7]{1,3}|.)|.");
     private static final int MAX_LINES_PER_RECORD = 32;
     private static final String ANY = ".*";
     private static final String DIGITS = "\\d+";
@@ -41,7 +41,7 @@ final class FindRows implements RowSource {
             Map.entry('M', "\\d\\d"), Map.entry('S', "\\d\\d(?:\\.\\d+)?"), Map.entry('z', "[-+]\\d{4}"),
             Map.entry('s', "-?\\d+"));
 
-    /** A group of the expression: a whole column, or one part of a time, such as its year. */
+    /** A group of the expression: a whole column, or one part of a time, such as its year. A skipped field has the column -1. */
     private record Group(int column, char timePart) {}
 
     private final TextLines lines;
@@ -107,6 +107,11 @@ final class FindRows implements RowSource {
 
     /** Adds the group of a directive, and returns its expression. */
     private String add(String letters) {
+// The directives of Lustre's lfs find start with L.
+if (letters.equals("*") || (letters.length() == 2 && letters.startsWith("L"))) {
+groups.add(new Group(-1, (char) 0));
+return "\\S*?";
+}
         char part = letters.length() == 2 ? letters.charAt(1) : 0;
         Directive directive = DIRECTIVES.get(letters);
         String time = TIMES.get(letters.charAt(0));
@@ -115,8 +120,7 @@ final class FindRows implements RowSource {
             directive = new Directive(time, partRegex);
         }
         if (directive == null) {
-            throw new InputException("the directive %" + letters + " of find is not supported; remove it from the"
-                    + " -printf format, or use %T@ for the modification time");
+            throw new InputException("the directive %" + letters + " of find is not supported; write %* to skip" + " the field, or use %T@ for the modification time");
         }
         if (!columns.contains(directive.column)) {
             columns.add(directive.column);

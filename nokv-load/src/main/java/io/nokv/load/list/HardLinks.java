@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Finds the entries that share an inode number, by sorting them on disk. Only the names of one file are in memory at a time. */
+/** Finds the entries that share a device and an inode number, by sorting them on disk. Only the names of one file are in memory at a time. */
 final class HardLinks implements AutoCloseable {
     private static final Comparator<PathEntry> TREE_ORDER = Comparator.comparing(HardLinks::key,
             Arrays::compareUnsigned);
@@ -36,7 +36,7 @@ final class HardLinks implements AutoCloseable {
         return key.toBytes();
     }
 
-    void add(PathEntry entry) {
+    void add(PathEntry entry, byte[] device) {
         long inode = entry.get(EntryField.INODE, 0);
         if (inode == 0 || entry.isDirectory()) {
             output.accept(entry);
@@ -52,7 +52,7 @@ final class HardLinks implements AutoCloseable {
             stored.set(EntryField.LINK_COUNT, 1);
         }
         buffer.reset();
-        int keyLength = buffer.u32(entry.mount).u64(inode).size();
+        int keyLength = buffer.u32(entry.mount).u64(inode).raw(device).size();
         EntryCodec.encodeFields(stored, buffer.bytes(key(stored)));
         byInode.add(buffer.array(), keyLength, buffer.size());
     }

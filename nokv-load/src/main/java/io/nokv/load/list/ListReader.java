@@ -179,7 +179,7 @@ public final class ListReader {
             }
             entry.source = source;
             entry.line = row.line();
-            list.add(parser.mount == null ? defaultMount : parser.mount, entry);
+            list.add(parser.mount == null ? defaultMount : parser.mount, entry, parser.device);
             return entry;
         } catch (InvalidValue e) {
             Column column = parser.column;

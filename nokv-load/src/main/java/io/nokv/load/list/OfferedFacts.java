@@ -62,9 +62,10 @@ final class OfferedFacts {
     }
 
     private static void allocate(PathEntry entry, Xattr column, int unitBytes) {
-        String text = new String(column.value(), UTF_8);
-        if (NUMBER.matcher(text).matches() && Long.parseLong(text) <= SourceFacts.MAX_ALLOCATED_BYTES / unitBytes) {
-            entry.set(EntryField.ALLOCATED_BYTES, Long.parseLong(text) * unitBytes);
-        }
+        try {
+entry.set(EntryField.ALLOCATED_BYTES, unitBytes * NumberValues.integer(column.value(), 0, SourceFacts.MAX_ALLOCATED_BYTES / unitBytes, true));
+} catch (InvalidValue _) {
+// The value is stored only as an attribute.
+}
     }
 }
