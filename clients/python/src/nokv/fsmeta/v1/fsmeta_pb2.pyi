@@ -2816,18 +2816,20 @@ class SnapshotSubtreeRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
 
 class SourceFactsInfo(_message.Message):
-    __slots__ = ["allocated_bytes", "birth_ns", "group_name", "inode", "owner_name"]
+    __slots__ = ["allocated_bytes", "birth_ns", "group_name", "inode", "mount_point", "owner_name"]
     ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
     BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
     GROUP_NAME_FIELD_NUMBER: _ClassVar[int]
     INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_POINT_FIELD_NUMBER: _ClassVar[int]
     OWNER_NAME_FIELD_NUMBER: _ClassVar[int]
     allocated_bytes: int
     birth_ns: int
     group_name: str
     inode: int
+    mount_point: bool
     owner_name: str
-    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ...) -> None: ...
+    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ...) -> None: ...
 
 class SourceHealthInfo(_message.Message):
     __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]

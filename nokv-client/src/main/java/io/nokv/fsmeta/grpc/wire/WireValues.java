@@ -108,7 +108,8 @@ public final class WireValues {
 
     static SourceFactsInfo facts(SourceFacts facts) {
         SourceFactsInfo.Builder out = SourceFactsInfo.newBuilder().setOwnerName(facts.ownerName())
-                .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs());
+                .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs())
+                .setMountPoint(facts.isMountPoint());
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             out.setAllocatedBytes(facts.allocatedBytes());
         }
@@ -117,7 +118,7 @@ public final class WireValues {
 
     static SourceFacts facts(SourceFactsInfo info) {
         return new SourceFacts(info.hasAllocatedBytes() ? info.getAllocatedBytes() : SourceFacts.UNKNOWN,
-                info.getOwnerName(), info.getGroupName(), info.getInode(), info.getBirthNs());
+                info.getOwnerName(), info.getGroupName(), info.getInode(), info.getBirthNs(), info.getMountPoint());
     }
 
     public static EntryInfo entry(Entry e) {
