@@ -41,15 +41,16 @@ public record S3Events(S3Address source, Hints hints) {
             }
             for (JsonNode record : event.path("Records")) {
                 JsonNode change = record.path("s3");
-String type = record.path("eventName").asText();
-String principal = record.at("/userIdentity/principalId").asText("");
-if (record.path("eventSource").asText().equals("ceph:s3")) {
-addEitherForm(change, type, principal);
-} else {
-add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);
-}
+                String type = record.path("eventName").asText();
+                String principal = record.at("/userIdentity/principalId").asText("");
+                if (record.path("eventSource").asText().equals("ceph:s3")) {
+                    addEitherForm(change, type, principal);
+                } else {
+                    add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);
+                }
             }
-            addEitherForm(event.path("detail"), event.path("detail-type").asText(), event.at("/detail/requester").asText(""));
+            addEitherForm(event.path("detail"), event.path("detail-type").asText(),
+                    event.at("/detail/requester").asText(""));
             return event.isMissingNode() || event.path("Records").isArray() || event.has("detail")
                     || event.path("Event").asText().equals("s3:TestEvent");
         } catch (IOException | IllegalArgumentException _) {

@@ -52,20 +52,21 @@ public final class Webhook implements AutoCloseable {
     }
 
     /** Returns the token in an Authorization header. Ceph can send only the user and the password of its endpoint's URL. */
-private byte[] token(String header) {
-byte[] plain = header.replaceFirst("(?i)^Bearer +", "").getBytes(UTF_8);
-if (!header.matches("(?i)Basic .*") || MessageDigest.isEqual(secret, plain)) {
-return plain;
-}
-try {
-String credentials = new String(Base64.getDecoder().decode(header.substring(header.indexOf(' ')).strip()), UTF_8);
-return credentials.substring(credentials.indexOf(':') + 1).getBytes(UTF_8);
-} catch (IllegalArgumentException _) {
-return plain;
-}
-}
+    private byte[] token(String header) {
+        byte[] plain = header.replaceFirst("(?i)^Bearer +", "").getBytes(UTF_8);
+        if (!header.matches("(?i)Basic .*") || MessageDigest.isEqual(secret, plain)) {
+            return plain;
+        }
+        try {
+            String credentials = new String(Base64.getDecoder().decode(header.substring(header.indexOf(' ')).strip()),
+                    UTF_8);
+            return credentials.substring(credentials.indexOf(':') + 1).getBytes(UTF_8);
+        } catch (IllegalArgumentException _) {
+            return plain;
+        }
+    }
 
-private int handle(HttpExchange exchange) throws IOException {
+    private int handle(HttpExchange exchange) throws IOException {
         String given = exchange.getRequestHeaders().getFirst("Authorization");
         if (given == null || !MessageDigest.isEqual(secret, token(given))) {
             String cause = given == null ? "the request has no Authorization header" : "the secret is wrong";

@@ -101,12 +101,13 @@ final class DirectorySource implements TreeSource {
             entry.linkTo = firstName(entry.path, found.status());
         }
         if (!entry.isDirectory() && entry.linkTo == null && tally.overflows(found.status().size())) {
-firstNames.remove(ImportOptions.FileId.of(found.status()));
-tally.failed("skipped " + entries.shown(entry.path) + ", because its " + found.status().size() + " bytes would overflow the total size of the mount; leave it out with --exclude-pattern");
-writer.skip(entry.path);
-return;
-}
-tally.entry(found.status(), entry.linkTo != null);
+            firstNames.remove(ImportOptions.FileId.of(found.status()));
+            tally.failed("skipped " + entries.shown(entry.path) + ", because its " + found.status().size()
+                    + " bytes would overflow the total size of the mount; leave it out with --exclude-pattern");
+            writer.skip(entry.path);
+            return;
+        }
+        tally.entry(found.status(), entry.linkTo != null);
         writer.accept(entry);
     }
 

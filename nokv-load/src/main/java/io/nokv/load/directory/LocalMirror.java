@@ -116,7 +116,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     /** The time of the hint that has led to the current write, or {@link Hints#NEVER} for a write of the comparison. */
     private volatile long writeCause;
     private volatile boolean lacksAccessTimes;
-private volatile boolean isShared;
+    private volatile boolean isShared;
     private boolean followsLoss;
     /** Whether a write has exceeded a limit since the start of the last comparison. */
     private boolean lacksEntries;
@@ -187,6 +187,7 @@ private volatile boolean isShared;
         long needed = Math.min(polled, pendingSince());
         arrived.values().removeIf(arrival -> arrival.swept < needed);
         recent.expire(needed);
+        links.expire(needed);
         polled = Hints.now();
         arrived.replaceAll((_, arrival) -> arrival.swept == Hints.NEVER && arrival.since < arrivals.since()
                 ? new Arrival(arrival.since, polled)
@@ -259,7 +260,8 @@ private volatile boolean isShared;
             for (String path : directories) {
                 if (arrived.size() >= MAX_PENDING_DIRECTORIES) {
                     context.hints().lose();
-                } else if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true) || edits.directory(stored, path) == 0) {
+                } else if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true)
+                        || edits.directory(stored, path) == 0) {
                     arrivals.add(path, batch.since());
                     arrived.put(path, new Arrival(batch.since(), Hints.NEVER));
                 }
@@ -287,7 +289,7 @@ private volatile boolean isShared;
                 entry.linkTo = first == null ? null : BytePaths.bytes(first);
             }
         }
-        if (since != Hints.NEVER && links.lacksNames()) {
+        if (links.endBatch(since != Hints.NEVER)) {
             context.hints().lose();
         }
         lacksEntries |= !new FoundWrites(state, edits, problems,
@@ -533,9 +535,10 @@ private volatile boolean isShared;
     }
 
     private void checkFileSystems() {
-        List<byte[]> roots = Stream.concat(Stream.of(""), mounts.paths().stream()).map(path -> entries.localPath(BytePaths.bytes(path))).toList();
-lacksAccessTimes = roots.stream().anyMatch(FileSystems::lacksAccessTimes);
-isShared = roots.stream().anyMatch(FileSystems::isShared);
+        List<byte[]> roots = Stream.concat(Stream.of(""), mounts.paths().stream())
+                .map(path -> entries.localPath(BytePaths.bytes(path))).toList();
+        lacksAccessTimes = roots.stream().anyMatch(FileSystems::lacksAccessTimes);
+        isShared = roots.stream().anyMatch(FileSystems::isShared);
     }
 
     @Override

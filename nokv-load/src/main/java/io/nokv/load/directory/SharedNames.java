@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.load.directory.ImportOptions.FileId;
+import io.nokv.load.follow.Hints;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TreeEdits;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedNames {
     private static final long CACHE_BYTES = 64 << 20;
     private static final int NAME_BYTES = 128;
+    private static final int MAX_EARLY_FILES = 100_000;
 
     private final TreeEdits edits;
     private final Function<String, @Nullable FileStatus> source;
@@ -28,6 +30,8 @@ final class SharedNames {
     private final Map<FileId, String> inBatch = new HashMap<>();
     /** For each file of the batch that was not known to have several names, the number of names that the batch has not had. */
     private final Map<FileId, Long> unseen = new HashMap<>();
+    /** The files of which a comparison has recently found only some names, with the time. The event of such a link may still be queued. */
+    private final Map<FileId, Long> early = new HashMap<>();
 
     /** @param source returns the status of a path in the source, or null */
     SharedNames(TreeEdits edits, Function<String, @Nullable FileStatus> source) {
@@ -40,9 +44,26 @@ final class SharedNames {
         unseen.clear();
     }
 
-    /** Returns whether the batch has a newly linked file without all its names. The others have had no event. */
-    boolean lacksNames() {
-        return unseen.values().stream().anyMatch(names -> names > 0);
+    /**
+     * Ends a batch, and returns whether a new comparison must find the other names of a newly linked file, which have had no event. A running comparison may
+     * have passed them already.
+     */
+    boolean endBatch(boolean followsEvents) {
+        unseen.values().removeIf(names -> names <= 0);
+        if (followsEvents) {
+            return early.keySet().removeAll(inBatch.keySet()) || !unseen.isEmpty();
+        }
+        unseen.keySet().forEach(file -> early.put(file, Hints.now()));
+        if (early.size() <= MAX_EARLY_FILES) {
+            return false;
+        }
+        early.clear();
+        return true;
+    }
+
+    /** Declares that the events before a time have been applied. */
+    void expire(long applied) {
+        early.values().removeIf(seen -> seen < applied);
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Tally {
     private static final long ORDINARY_BYTES = 1L << 56;
 
-private final AtomicLong entries = new AtomicLong();
+    private final AtomicLong entries = new AtomicLong();
     private volatile byte[] directory = new byte[0];
     private long directories;
     private long files;
@@ -60,11 +60,11 @@ private final AtomicLong entries = new AtomicLong();
     }
 
     /** Returns whether a file is so large that it would leave the namespace's total size no room for ordinary files. */
-boolean overflows(long size) {
-return size > ORDINARY_BYTES && size > Long.MAX_VALUE - ORDINARY_BYTES - bytes;
-}
+    boolean overflows(long size) {
+        return size > ORDINARY_BYTES && size > Long.MAX_VALUE - ORDINARY_BYTES - bytes;
+    }
 
-void excluded() {
+    void excluded() {
         excluded++;
     }
 

@@ -26,8 +26,9 @@ public record LineEvents(InputStream in, String prefix, char separator, Hints hi
             Runnable {
     private static final int MAX_RECORD_BYTES = 64 << 10;
     private static final String BYTE_ORDER_MARK = BytePaths.of("\uFEFF".getBytes(UTF_8));
-    private static final Pattern LUSTRE_RECORD = Pattern.compile("\\d+ \\d\\d[A-Z]+ +[\\d:.]+ [\\d.]+ 0x\\p{XDigit}+ t=\\[");
-private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern LUSTRE_RECORD = Pattern
+            .compile("\\d+ \\d\\d[A-Z]+ +[\\d:.]+ [\\d.]+ 0x\\p{XDigit}+ t=\\[");
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Reads to the end of the stream, and then ends the hints. */
     @Override
@@ -62,8 +63,8 @@ private static final ObjectMapper JSON = new ObjectMapper();
         } else if (record.startsWith("{")) {
             acceptJson(record);
         } else if (LUSTRE_RECORD.matcher(record).lookingAt()) {
-unreadable(record, "it is a raw record of Lustre's changelog; convert its FIDs to paths with lfs fid2path");
-} else if (!record.isEmpty()) {
+            unreadable(record, "it is a raw record of Lustre's changelog; convert its FIDs to paths with lfs fid2path");
+        } else if (!record.isEmpty()) {
             add(relative(record));
         }
     }

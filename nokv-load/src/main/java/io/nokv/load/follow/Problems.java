@@ -109,12 +109,12 @@ public final class Problems {
     }
 
     /** Closes the problems of a skipped directory and of its skipped entries, and returns whether there were any. The caller scans it again. */
-public synchronized boolean forgetSkipped(String directory) {
-String shown = BytePaths.shown(directory);
-return skipped.keySet().removeIf(path -> path.equals(shown) || BytePaths.parent(path).equals(shown));
-}
+    public synchronized boolean forgetSkipped(String directory) {
+        String shown = BytePaths.shown(directory);
+        return skipped.keySet().removeIf(path -> path.equals(shown) || BytePaths.parent(path).equals(shown));
+    }
 
-/** Returns whether any entry is set aside because the database has rejected it. */
+    /** Returns whether any entry is set aside because the database has rejected it. */
     public synchronized boolean hasRejections() {
         return unlisted.containsKey(Kind.REJECTED)
                 || retried.values().stream().anyMatch(open -> open.kind == Kind.REJECTED);

@@ -107,11 +107,11 @@ final class FindRows implements RowSource {
 
     /** Adds the group of a directive, and returns its expression. */
     private String add(String letters) {
-// The directives of Lustre's lfs find start with L.
-if (letters.equals("*") || (letters.length() == 2 && letters.startsWith("L"))) {
-groups.add(new Group(-1, (char) 0));
-return "\\S*?";
-}
+        // The directives of Lustre's lfs find start with L.
+        if (letters.equals("*") || (letters.length() == 2 && letters.startsWith("L"))) {
+            groups.add(new Group(-1, (char) 0));
+            return "\\S*?";
+        }
         char part = letters.length() == 2 ? letters.charAt(1) : 0;
         Directive directive = DIRECTIVES.get(letters);
         String time = TIMES.get(letters.charAt(0));
@@ -120,7 +120,8 @@ return "\\S*?";
             directive = new Directive(time, partRegex);
         }
         if (directive == null) {
-            throw new InputException("the directive %" + letters + " of find is not supported; write %* to skip" + " the field, or use %T@ for the modification time");
+            throw new InputException("the directive %" + letters + " of find is not supported; write %* to skip"
+                    + " the field, or use %T@ for the modification time");
         }
         if (!columns.contains(directive.column)) {
             columns.add(directive.column);

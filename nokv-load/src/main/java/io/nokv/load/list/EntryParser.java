@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the rows of one file to entries. The fields of this class describe the latest row. */
 final class EntryParser {
     static final byte[] NO_DEVICE = {};
-private static final long MAX_ID = 0xFFFF_FFFFL;
+    private static final long MAX_ID = 0xFFFF_FFFFL;
 
     private final ColumnMapping mapping;
     private final InputOptions options;
@@ -56,15 +56,15 @@ private static final long MAX_ID = 0xFFFF_FFFFL;
     boolean expectsMore;
     /** Whether the row is an old version or a delete marker of an S3 Inventory. */
     boolean obsolete;
-/** The device within which the inode number is unique; empty if the list has none. */
-byte[] device = NO_DEVICE;
+    /** The device within which the inode number is unique; empty if the list has none. */
+    byte[] device = NO_DEVICE;
     private @Nullable Object directory;
     private @Nullable FileType impliedType;
     private ContentValues content = new ContentValues();
     /** The index of the column with the bucket of object keys, or -1. */
     private final int bucketColumn;
-/** The index of the column with the device numbers that find prints, or -1. */
-private final int deviceColumn;
+    /** The index of the column with the device numbers that find prints, or -1. */
+    private final int deviceColumn;
 
     /** @param sample the first rows, from which the spelling of times and modes is inferred */
     EntryParser(AdaptedRows source, ColumnMapping mapping, InputOptions options, List<Row> sample) {
@@ -77,7 +77,7 @@ private final int deviceColumn;
         this.hdfs = source.format() == InputFormat.HDFS;
         this.isOfFind = source.format() == InputFormat.FIND;
         this.deviceColumn = isOfFind ? source.columns().indexOf("device") : -1;
-this.listsFileSystem = mapping.listsFileSystem();
+        this.listsFileSystem = mapping.listsFileSystem();
         this.bucketColumn = IntStream.range(0, source.columns().size()).filter(mapping::isBucket).findFirst()
                 .orElse(-1);
         this.paths = new PathValues(source, mapping.hasObjectKeys(), options);
@@ -110,7 +110,7 @@ this.listsFileSystem = mapping.listsFileSystem();
 
     /** @throws InvalidValue if the row cannot be loaded */
     PathEntry parse(Row row) {
-device = deviceColumn >= 0 && row.get(deviceColumn) instanceof byte[] digits ? digits : NO_DEVICE;
+        device = deviceColumn >= 0 && row.get(deviceColumn) instanceof byte[] digits ? digits : NO_DEVICE;
         PathEntry entry = new PathEntry();
         List<Column> columns = mapping.columns();
         begin(row, columns);

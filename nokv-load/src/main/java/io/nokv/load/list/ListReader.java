@@ -88,19 +88,24 @@ public final class ListReader {
         String label = (name.isEmpty() ? "" : name + ", ")
                 + (source.format() == InputFormat.PARQUET ? "row " : "line ");
         int index = list.addSource(label);
-        long lastLine = 0;
+        Row lastRow = sample.getFirst();
         PathEntry last = null;
         Iterator<Row> sampled = sample.iterator();
         for (Row row = sampled.next(); row != null; row = sampled.hasNext() ? sampled.next() : source.next()) {
-            lastLine = row.line();
+            lastRow = row;
             rows++;
             onRow.run();
             last = add(row, parser, index, label, options);
         }
-        truncatedAt = parser.expectsMore ? lastLine : truncatedAt;
+        truncatedAt = parser.expectsMore ? lastRow.line() : truncatedAt;
         skippedRows += source.skippedRows();
         list.gaps().hasLinkCounts |= source.format() == InputFormat.FIND;
-        addGaps(source.end(), mapping, parser, last, label + lastLine);
+        InputEnd end = source.end();
+        addGaps(end, mapping, parser, last, label + lastRow.line());
+        if (end.terminator() != InputEnd.Terminator.PRESENT && end.lastColumn() >= 0 && UnterminatedRow.lacksZone(
+                lastRow.get(end.lastColumn()), sample.size() == 1 ? null : sample.getFirst().get(end.lastColumn()))) {
+            addShortfall(label + lastRow.line() + " has no terminator, and its time may have lost its zone");
+        }
         source.notices().forEach(list::addNotice);
         declareColumns(mapping);
         if (parser.assumedOctal()) {

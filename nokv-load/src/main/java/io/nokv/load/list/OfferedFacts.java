@@ -63,9 +63,10 @@ final class OfferedFacts {
 
     private static void allocate(PathEntry entry, Xattr column, int unitBytes) {
         try {
-entry.set(EntryField.ALLOCATED_BYTES, unitBytes * NumberValues.integer(column.value(), 0, SourceFacts.MAX_ALLOCATED_BYTES / unitBytes, true));
-} catch (InvalidValue _) {
-// The value is stored only as an attribute.
-}
+            entry.set(EntryField.ALLOCATED_BYTES, unitBytes
+                    * NumberValues.integer(column.value(), 0, SourceFacts.MAX_ALLOCATED_BYTES / unitBytes, true));
+        } catch (InvalidValue _) {
+            // The value is stored only as an attribute.
+        }
     }
 }

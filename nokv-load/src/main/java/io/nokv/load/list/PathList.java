@@ -58,10 +58,10 @@ public final class PathList implements TreeSource, AutoCloseable {
 
     /** Adds an entry whose path a tree can hold. */
     public void add(String mount, PathEntry entry) {
-add(mount, entry, EntryParser.NO_DEVICE);
-}
+        add(mount, entry, EntryParser.NO_DEVICE);
+    }
 
-void add(String mount, PathEntry entry, byte[] device) {
+    void add(String mount, PathEntry entry, byte[] device) {
         entry.mount = mounts.computeIfAbsent(mount, _ -> mounts.size());
         if (entry.mount >= MAX_MOUNTS) {
             throw new InputException(place(entry) + ": the list has more than " + MAX_MOUNTS + " mounts");

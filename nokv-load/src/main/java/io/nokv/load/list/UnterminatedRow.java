@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.load.input.Cells;
 import io.nokv.load.list.ColumnMapping.Column;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.EntryField;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 record UnterminatedRow(String mount, PathEntry entry, @Nullable Column column, boolean needsProof) {
     private static final Pattern PARTIAL_ESCAPE = Pattern.compile("[\\\\%]\\w{0,2}\\z");
 
+    private static final Pattern LOCAL_TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ][\\d:.]+ ?");
+
     /** The relation of the last value to the stored one. */
     enum Match {
         EQUAL, TRUNCATED, UNKNOWN
@@ -35,6 +38,15 @@ record UnterminatedRow(String mount, PathEntry entry, @Nullable Column column, b
         return column != null && column.field() == PathField.PATH
                 ? PARTIAL_ESCAPE.matcher(BytePaths.of(entry.path)).replaceFirst("")
                 : null;
+    }
+
+    /** Returns whether a value is a time without a zone, unless an earlier value of its column is one too. It may equal the stored time nevertheless. */
+    static boolean lacksZone(@Nullable Object last, @Nullable Object earlier) {
+        return isLocalTime(last) && !isLocalTime(earlier);
+    }
+
+    private static boolean isLocalTime(@Nullable Object value) {
+        return value != null && LOCAL_TIME.matcher(Cells.text(value)).matches();
     }
 
     Match compare(TreeEdits tree) {

@@ -26,9 +26,10 @@ public final class FileSystems {
             0x65735546L, 0x01021997L, 0x794C7630L);
 
     /** The types that can change without this kernel: NFS, CIFS, SMB2, FUSE, 9P, CephFS, Lustre, GPFS, BeeGFS, GFS2 and OCFS2. */
-private static final Set<Long> SHARED_TYPES = Set.of(NFS_MAGIC, 0xFF534D42L, 0xFE534D42L, 0x65735546L, 0x01021997L, 0x00C36400L, 0x0BD00BD0L, 0x47504653L, 0x19830326L, 0x01161970L, 0x7461636FL);
+    private static final Set<Long> SHARED_TYPES = Set.of(NFS_MAGIC, 0xFF534D42L, 0xFE534D42L, 0x65735546L, 0x01021997L,
+            0x00C36400L, 0x0BD00BD0L, 0x47504653L, 0x19830326L, 0x01161970L, 0x7461636FL);
 
-private record Status(long type, long flags) {}
+    private record Status(long type, long flags) {}
 
     private FileSystems() {}
 
@@ -48,12 +49,12 @@ private record Status(long type, long flags) {}
     }
 
     /** Returns whether other hosts can change the file system of a path, which inotify does not report. */
-public static boolean isShared(byte[] path) {
-Status status = status(path);
-return status != null && SHARED_TYPES.contains(status.type);
-}
+    public static boolean isShared(byte[] path) {
+        Status status = status(path);
+        return status != null && SHARED_TYPES.contains(status.type);
+    }
 
-private static @Nullable Status status(byte[] path) {
+    private static @Nullable Status status(byte[] path) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment status = arena.allocate(STATFS_BYTES, Long.BYTES);
             int result = (int) STATFS.invokeExact(arena.allocate(LibC.CALL_STATE),

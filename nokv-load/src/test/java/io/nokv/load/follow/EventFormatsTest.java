@@ -45,7 +45,9 @@ class EventFormatsTest {
     @Test
     void keysFromCephNeedNotBeEncoded() {
         for (String key : List.of("CD4+.fcs", "100%")) {
-            assertTrue(events.accept(("{\"Records\": [{\"eventSource\": \"ceph:s3\", \"s3\": {\"bucket\": {\"name\": \"b\"}, \"object\": {\"key\": \"" + key + "\"}}}]}").getBytes(UTF_8)));
+            assertTrue(events.accept(
+                    ("{\"Records\": [{\"eventSource\": \"ceph:s3\", \"s3\": {\"bucket\": {\"name\": \"b\"}, \"object\": {\"key\": \""
+                            + key + "\"}}}]}").getBytes(UTF_8)));
             assertTrue(hints.take().paths().containsKey(key));
         }
     }
@@ -54,9 +56,11 @@ class EventFormatsTest {
     @ParameterizedTest
     @CsvSource({"ceph:se:cret, 200", "ceph:wrong, 401", "se:cret, 401"})
     void theTokenCanBeAPassword(String credentials, int status) throws Exception {
-        try (Webhook webhook = new Webhook(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "se:cret", events); HttpClient client = HttpClient.newHttpClient()) {
+        try (Webhook webhook = new Webhook(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "se:cret",
+                events); HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + webhook.port()))
-                    .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8))).build();
+                    .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)))
+                    .build();
             assertEquals(status, client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode());
         }
     }

@@ -264,34 +264,45 @@ class FollowedFactsTest {
         }
     }
 
-@Test
-void aFileThatWouldOverflowTheTotalIsSkipped() {
-assumeTrue(tree.run("mount -t tmpfs tmpfs .") == 0, "this user may not mount");
-try {
-tree.shell("truncate -s 5E a b; touch c");
-assertEquals(1, tree.runImport().failed());
-assertEquals(List.of("a", "c"), List.copyOf(tree.items().keySet()));
-} finally {
-tree.shell("umount -l " + tree.top);
-}
-}
+    @Test
+    void aFileThatWouldOverflowTheTotalIsSkipped() {
+        assumeTrue(tree.run("mount -t tmpfs tmpfs .") == 0, "this user may not mount");
+        try {
+            tree.shell("truncate -s 5E a b; touch c");
+            assertEquals(1, tree.runImport().failed());
+            assertEquals(List.of("a", "c"), List.copyOf(tree.items().keySet()));
+        } finally {
+            tree.shell("umount -l " + tree.top);
+        }
+    }
 
-@Test
-void aDirectoryIsScannedWhenItBecomesReadable() {
-tree.shell("mkdir d; touch d/denied");
-// Root may read every file, but an overlong path counts as a denial too.
-tree.beforeStatusOf("denied", () -> {
-try (Posix posix = Posix.open()) {
-posix.status(new byte[Posix.MAX_PATH_BYTES], false);
-}
-});
-tree.start(Watching.INOTIFY);
-Await.until("the problem", () -> !tree.state().health().problems().isEmpty());
-tree.catchUp(false);
-assertEquals(List.of("d"), List.copyOf(tree.items().keySet()));
-tree.shell("chmod 775 d");
-tree.catchUp(false);
-assertEquals(List.of("d", "d/denied"), List.copyOf(tree.items().keySet()));
-assertEquals(List.of(), tree.state().health().problems());
-}
+    @Test
+    void aDirectoryIsScannedWhenItBecomesReadable() {
+        tree.shell("mkdir d; touch d/denied");
+        // Root may read every file, but an overlong path counts as a denial too.
+        tree.beforeStatusOf("denied", () -> {
+            try (Posix posix = Posix.open()) {
+                posix.status(new byte[Posix.MAX_PATH_BYTES], false);
+            }
+        });
+        tree.start(Watching.INOTIFY);
+        Await.until("the problem", () -> !tree.state().health().problems().isEmpty());
+        tree.catchUp(false);
+        assertEquals(List.of("d"), List.copyOf(tree.items().keySet()));
+        tree.shell("chmod 775 d");
+        tree.catchUp(false);
+        assertEquals(List.of("d", "d/denied"), List.copyOf(tree.items().keySet()));
+        assertEquals(List.of(), tree.state().health().problems());
+    }
+
+    @Test
+    void aHardLinkThatAComparisonSeesBeforeItsEventReachesTheOtherName() {
+        tree.shell("mkdir d; touch a d/z");
+        tree.follow(Watching.INOTIFY);
+        tree.beforeStatusOf("z", () -> tree.shell("rm d/z; ln a d/z; echo 123 > d/z"));
+        tree.catchUp(true);
+        tree.catchUp(false);
+        assertEquals(4, tree.stat("a").size());
+        assertEquals(tree.stat("a").inode(), tree.stat("d/z").inode());
+    }
 }

@@ -330,21 +330,25 @@ class ProgramOutputTest {
         }
     }
 
-@Test
-void equalInodeNumbersOnTwoDevicesAreDistinctFiles() {
-assertEquals(List.of("/a 1 user.device=1", "/b 2 user.device=2", "/c 1 = /a user.device=1"),
-ParsedList.of("1 7 1 a\n2 7 2 b\n1 7 1 c\n", "printf", "%D %i %s %p\\n").valid());
-assertEquals(List.of("/a", "/b"), ParsedList.of("1 7 a\n2 7 b\n", "printf", "%D %i %p\\n", "ignore", "device").valid());
-}
+    @Test
+    void equalInodeNumbersOnTwoDevicesAreDistinctFiles() {
+        assertEquals(List.of("/a 1 user.device=1", "/b 2 user.device=2", "/c 1 = /a user.device=1"),
+                ParsedList.of("1 7 1 a\n2 7 2 b\n1 7 1 c\n", "printf", "%D %i %s %p\\n").valid());
+        assertEquals(List.of("/a", "/b"),
+                ParsedList.of("1 7 a\n2 7 b\n", "printf", "%D %i %p\\n", "ignore", "device").valid());
+    }
 
-@Test
-void aFormatCanSkipFields() {
-assertEquals(List.of("/a b 5"), ParsedList.of("4711 65538 0  5 -- /a b\n", "printf", "%i %* %*  %s -- %p\\n").valid());
-assertEquals(List.of("/a 5"), ParsedList.of("12||5|a|[0x2:0x1:0x0]\n", "printf", "%LP|%Lp|%s|%p|%LF\\n").valid());
-}
+    @Test
+    void aFormatCanSkipFields() {
+        assertEquals(List.of("/a b 5"),
+                ParsedList.of("4711 65538 0  5 -- /a b\n", "printf", "%i %* %*  %s -- %p\\n").valid());
+        assertEquals(List.of("/a 5"),
+                ParsedList.of("12||5|a|[0x2:0x1:0x0]\n", "printf", "%LP|%Lp|%s|%p|%LF\\n").valid());
+    }
 
-@Test
-void allocatedBytesCanHaveTheFormsOfASize() {
-assertEquals(List.of("4096::", "100000::", "-1::"), ParsedList.of("path,allocated_bytes\na,4096.0\nb,1e+05\nc,many\n").facts());
-}
+    @Test
+    void allocatedBytesCanHaveTheFormsOfASize() {
+        assertEquals(List.of("4096::", "100000::", "-1::"),
+                ParsedList.of("path,allocated_bytes\na,4096.0\nb,1e+05\nc,many\n").facts());
+    }
 }

@@ -29,14 +29,20 @@ class FollowedMountTest {
     @Test
     void theFollowerHasCaughtUpOnlyAfterAComparison(@TempDir Path scratch) throws IOException {
         Path mounted = scratch.resolve("mounted");
-        try (LocalServer server = LocalServer.start(scratch.resolve("data")); NamespaceClient client = server.connect();
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
+                NamespaceClient client = server.connect();
                 TestMount _ = TestMount.on(mounted, client, scratch.resolve("blobs"))) {
             CompletableFuture<CapturedRun> follower = CompletableFuture.supplyAsync(
-                    () -> CapturedRun.of("import", mounted.toString(), "--follow", "--mount", INDEX, "--addr", server.grpcAddress()), work -> Thread.ofPlatform().start(work));
-            Await.until("the follower", () -> client.mounts().size() == 2 && !client.sources().list(INDEX, 0).isEmpty());
+                    () -> CapturedRun.of("import", mounted.toString(), "--follow", "--mount", INDEX, "--addr",
+                            server.grpcAddress()),
+                    work -> Thread.ofPlatform().start(work));
+            Await.until("the follower",
+                    () -> client.mounts().size() == 2 && !client.sources().list(INDEX, 0).isEmpty());
             try {
                 waitForEvents(client);
-                client.apply(new Mutation.Create(MountedNamespace.MOUNT, ROOT, FileName.of("remote"), NewInode.file(0644)), null);
+                client.apply(
+                        new Mutation.Create(MountedNamespace.MOUNT, ROOT, FileName.of("remote"), NewInode.file(0644)),
+                        null);
                 Await.until("the mount lists the file", () -> mounted.toFile().list().length == 1);
                 waitForEvents(client);
                 assertEquals(1, client.readDir(INDEX, ROOT, null, 10, 0).items().size());

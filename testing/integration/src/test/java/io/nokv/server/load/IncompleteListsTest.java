@@ -60,7 +60,8 @@ class IncompleteListsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"path,size\nalpha,12", "path,size\nalpha,", "alpha\nd/", "alpha\0d/be",
+    @ValueSource(strings = {"path,size\nalpha,12", "path,size\nalpha,",
+            "path,mtime\nalpha,2099-01-01T00:00:00Z\nd/beta,2099-01-01T00:00:00", "alpha\nd/", "alpha\0d/be",
             AWS + "\nTotal Objects: 3\n", AWS + "                           PRE d/\n",
             "[2026-12-29 15:06:57 UTC]     5B STANDARD alpha\n[2026-12-29 15:06:57 UTC]     0B d/\n",
             ".:\n-rw-r--r--" + LS + "alpha\ndrwxr-xr-x" + LS + "d\n",

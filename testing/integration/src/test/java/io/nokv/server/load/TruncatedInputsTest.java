@@ -74,6 +74,7 @@ class TruncatedInputsTest {
             case CSV -> List.of(Layout.lines("path,size\n", "<p>,<s>\n"),
                     Layout.lines("path,label\r\n", "\"<p>\",label <s>\r\n"),
                     Layout.lines("path,mtime\n", "<p>," + TIME + "\n"),
+                    Layout.lines("path,mtime\n", "<p>,2026-12-29 15:06:57\n"),
                     Layout.lines("path,checksum\n", "<p>,abc<s>\n"));
             case TSV -> List.of(Layout.lines("size\tpath\n", "<s>\t<p>\n"));
             case JSONL -> List.of(Layout.lines("", "{\"path\":\"<p>\",\"size\":<s>}\n"));
