@@ -4,6 +4,7 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.Attributes;
@@ -111,6 +112,33 @@ class PathsTest {
     private void meanwhile(Change... first) {
         ((MeanwhileRunner) fs.runner)
                 .beforeNextCommit(() -> CallContext.PLAIN.call(() -> namespace.transact(List.of(first), null)));
+    }
+
+    @Test
+    void protectionThatIsAddedDuringAReplacementOrARemovalStays() {
+        long old = touch("/f").inode();
+        meanwhile(chmod("/f", 0600));
+        assertNotEquals(old, apply(create("/f").replacing()).inode());
+        assertEquals(0600, stat("/f").mode());
+
+        Change removal = Change.removeDir(MOUNT, at("/d")).ifImplied(DIRECTORY);
+        long directory = mkdirs("/d").inode();
+        meanwhile(chmod("/d", 0700));
+        assertEquals(Reason.CONDITION_FAILED, rejection(removal));
+        apply(chmod("/d", DIRECTORY.mode()));
+        ((MeanwhileRunner) fs.runner).beforeNextCommit(() -> namespace.setQuota(MOUNT, directory, 10, 0));
+        assertEquals(Reason.CONDITION_FAILED, rejection(removal));
+    }
+
+    @Test
+    void aRejectedReplacementKeepsTheOldFile() {
+        long old = touch("/d/f").inode();
+        namespace.setQuota(MOUNT, stat("/d").inode(), 10, 0);
+        Change large = Change.create(MOUNT, at("/d/f"), new NewInode(FileType.FILE, 0644, 0, 0, 11, 0, null, null));
+        assertEquals(Reason.QUOTA_EXCEEDED, namespace
+                .transact(List.of(large.replacing().allowingFailure(), create("/g")), null).getFirst().refusal().reason());
+        assertEquals(old, stat("/d/f").inode());
+        assertEquals(Reason.ALREADY_EXISTS, rejection(create("/d").replacing()));
     }
 
     @Test

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.CLUSTER)
 class SharedNamesTest {
     private static final long SECONDS = Long.getLong("nokv.seconds", 0);
-    private static final int MIN_ROUNDS = Tier.size(300, 2_000);
+    private static final int MIN_ROUNDS = SECONDS > 0 ? 0 : Tier.size(300, 2_000);
     private static final int ROUNDS_BETWEEN_FULL_READS = 20;
     private static final int ROUNDS_BETWEEN_EMPTYING = 10;
     private static final int APPENDS = 5;
