@@ -171,7 +171,7 @@ public final class BucketMirror implements Mirror, TreeSource {
                 objects.source().key() + new String(BytePaths.bytes(key), UTF_8));
     }
 
-    /** A directory exists only as long as the bucket has a key below it, or a folder marker. */
+    /** An implied directory exists only as long as the bucket has a key below it, or a folder marker. */
     private void removeEmptied() {
         emptied.remove("");
         while (!emptied.isEmpty()) {
@@ -188,9 +188,9 @@ public final class BucketMirror implements Mirror, TreeSource {
                     gone.put(path, stored.get(path));
                 }
             }
-            edits.remove(gone);
+            List<String> removed = edits.removeImplied(gone);
             emptied.clear();
-            gone.keySet().forEach(path -> emptied.add(BytePaths.parent(path)));
+            removed.forEach(path -> emptied.add(BytePaths.parent(path)));
             emptied.remove("");
             // The directory may have displaced an object of the same name.
             write(Tasks.map(List.copyOf(gone.keySet()), ObjectEntries.REQUESTS,

@@ -10,12 +10,16 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Plans the mutations that create or update one entry, for {@link TreeWriter} and {@link TreeInserter}. It belongs to one thread. */
 final class EntryPlanner {
+    /** The attributes of a directory that the source only implies by the paths below it. */
+    static final NewInode IMPLIED_DIRECTORY = NewInode.directory(0755);
+
     final StepBatch batch;
     private final String mount;
     private final TreeSource source;
@@ -63,7 +67,7 @@ final class EntryPlanner {
     /** Returns the step that creates a directory, and notes that its parent changes. */
     Mutation.Create creationOf(Directory directory) {
         Directory parent = requireNonNull(directory.parent);
-        NewInode inode = directory.entry == null ? NewInode.directory(0755) : directory.entry.newInode(nowNs);
+        NewInode inode = directory.entry == null ? IMPLIED_DIRECTORY : directory.entry.newInode(nowNs);
         parent.changed = true;
         return new Mutation.Create(mount, parent.inode, TreePaths.lastName(directory.path), inode);
     }
@@ -150,6 +154,16 @@ final class EntryPlanner {
 
     private static @Nullable Integer narrow(PathEntry entry, EntryField field) {
         return entry.has(field) ? (int) entry.get(field, 0) : null;
+    }
+
+    /** Writes the unchanged attributes again that the server removes when the bytes change. */
+    void renewUploadHeaders(long inode, PathEntry entry, List<Xattr> stored) {
+        for (Xattr xattr : entry.xattrs) {
+            if (UploadHeaders.describesBytes(xattr.name()) && stored.contains(xattr)) {
+                batch.add(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY),
+                        entry);
+            }
+        }
     }
 
     /** Writes the extended attributes that differ from the stored ones, and returns whether any did. */

@@ -184,6 +184,9 @@ final class FileWrites implements Runnable {
             replace(match, xattrs, isOtherFile);
         } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs || isOtherFile
                 || context.hasOtherCtime(entry, stored)) {
+            if (writesContent || size != stored.size()) {
+                planner.renewUploadHeaders(stored.inode(), entry, xattrs);
+            }
             if (writesContent) {
                 planner.writeContent(stored.inode(), entry, stored.size());
             } else if (stored.type() == FileType.FILE && FileContents.isOutdated(content, stored.size(), size)) {

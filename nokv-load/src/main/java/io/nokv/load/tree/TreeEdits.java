@@ -1,9 +1,11 @@
 package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes single entries of a target directory, with the transactions and the deletions of a {@link TreeWriter}. Paths are {@link BytePaths}. */
@@ -127,6 +130,28 @@ public final class TreeEdits {
     /** Deletes stored entries with everything below them. None may lie below another. */
     public void remove(Map<String, Entry> entries) {
         new Removal(context).removeAll(entries);
+    }
+
+    /** Deletes those of the directories that are empty and {@linkplain Change#ifImplied implied}, and returns the paths that are free now. */
+    public List<String> removeImplied(Map<String, Entry> directories) {
+        List<String> removed = new ArrayList<>();
+        directories.entrySet().stream().gather(Gatherers.windowFixed(context.options().batch())).forEach(batch -> {
+            List<MutationResult> results = context.transact(batch.stream().map(Map.Entry::getValue)
+                    .map(stored -> Change.of(new Mutation.RemoveDir(mount(), stored.parent(), stored.name()))
+                            .ifImplied(EntryPlanner.IMPLIED_DIRECTORY).allowingFailure())
+                    .toList());
+            for (int i = 0; i < results.size(); i++) {
+                MutationResult.Refusal refusal = results.get(i).refusal();
+                if (refusal == null || refusal.reason() == Reason.NOT_FOUND) {
+                    removed.add(batch.get(i).getKey());
+                    context.counters().addDeletion(BytePaths.shown(removed.getLast()));
+                    context.counters().deleted.increment();
+                } else if (refusal.reason() != Reason.CONDITION_FAILED && refusal.reason() != Reason.NOT_EMPTY) {
+                    throw new NamespaceException(refusal.reason(), refusal.message());
+                }
+            }
+        });
+        return removed;
     }
 
     /** Deletes stored entries by path, and keeps the times of their directories. */

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.Xattr;
@@ -58,7 +59,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
     }
 
     /** Commits steps, and retries after temporary errors. Returns no results in a dry run. */
-    List<MutationResult> transact(List<Mutation> steps) {
+    List<MutationResult> transact(List<? extends Operation> steps) {
         if (options.dryRun()) {
             return List.of();
         }
@@ -74,7 +75,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         return results;
     }
 
-    private void adoptBlobs(List<Mutation> steps) {
+    private void adoptBlobs(List<? extends Operation> steps) {
         steps.stream().flatMap(
                 step -> step instanceof Mutation.WriteContent write ? write.change().added().stream() : Stream.empty())
                 .map(Extent::blob).distinct().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS))

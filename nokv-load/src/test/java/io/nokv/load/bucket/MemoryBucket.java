@@ -16,6 +16,8 @@ public final class MemoryBucket implements BucketListing {
     public volatile Consumer<String> onRequest = _ -> {};
     /** Receives each page after it has been read. */
     public volatile Consumer<Page> onPage = _ -> {};
+    /** The metadata of every object. */
+    public volatile Map<String, String> userMetadata = Map.of();
     private final int pageSize;
 
     public MemoryBucket(int pageSize) {
@@ -68,7 +70,7 @@ public final class MemoryBucket implements BucketListing {
     @Override
     public Metadata metadata(String bucket, Item object) {
         onRequest.accept("head " + object.key());
-        return new Metadata("text/plain", Map.of());
+        return new Metadata("text/plain", userMetadata);
     }
 
     @Override

@@ -7,12 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalQuery;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.load.bucket.BucketMirror;
@@ -125,6 +130,33 @@ class BucketRoundsTest {
                 namespace.journals().read(MOUNT, JournalQuery.ALL.withPathPrefix(BytePaths.bytes("/a/")), 100).stream()
                         .map(change -> change.kind() + " " + BytePaths.of(change.path()) + " " + change.principal())
                         .sorted().toList());
+    }
+
+    @Test
+    void anEmptiedDirectoryKeepsItsQuotaOrItsMode() {
+        objects.putAll(Map.of("b/plain/old", 1L, "c/old", 1L, "other", 1L));
+        assertNull(obstacle(true));
+        long limited = namespace.lookup(MOUNT, ROOT, FileName.of("a"), 0).inode();
+        namespace.setQuota(MOUNT, limited, 100, 0);
+        namespace.apply(new Mutation.SetAttr(MOUNT, namespace.lookup(MOUNT, ROOT, FileName.of("b"), 0).inode(), 0700,
+                null, null, null, null, null, null), null);
+        objects.headMap("other").clear();
+        assertNull(obstacle(true));
+        assertNull(obstacle(true));
+        assertEquals(List.of("a/", "b/", "other"), keys());
+        assertEquals(100, namespace.quota(MOUNT, limited).limitBytes());
+    }
+
+    @Test
+    void aStoredTimeStaysIfTheNewObjectHasItToo() {
+        bucket.userMetadata = Map.of("mtime", "1");
+        assertNull(obstacle(true));
+        objects.put("a/old", 61L);
+        hints.add("a/old", false);
+        rounds.next();
+        Entry file = namespace.stat(MOUNT, EntryPath.of("/a/old"), 0).entry();
+        assertEquals(61, file.attributes().size());
+        assertEquals("1", new String(namespace.getXattr(MOUNT, file.inode(), XattrName.of("user.mtime"), 0), UTF_8));
     }
 
     @Test
