@@ -12,6 +12,7 @@ final class MemoryAccount {
     private static final long LIMIT_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 8, 1L << 30);
     private static final AtomicLong FREE_FOR_READS = new AtomicLong(LIMIT_BYTES);
     private static final AtomicLong FREE_FOR_WRITES = new AtomicLong(LIMIT_BYTES);
+    private static final AtomicLong FREE_FOR_SMALL_WRITES = new AtomicLong(LIMIT_BYTES);
     private static final Cleaner CLEANER = Cleaner.create();
 
     private record Refund(AtomicLong free, AtomicLong held) implements Runnable {
@@ -38,16 +39,35 @@ final class MemoryAccount {
         return new MemoryAccount(FREE_FOR_WRITES);
     }
 
+    /** Returns an account for the pending writes that are too small for a blob of their own. They have a third limit. */
+    static MemoryAccount forSmallWrites() {
+        return new MemoryAccount(FREE_FOR_SMALL_WRITES);
+    }
+
+    static boolean smallWritesExceedLimit() {
+        return FREE_FOR_SMALL_WRITES.get() < 0;
+    }
+
+    /** Counts memory that is already in use, even beyond the limit. */
+    synchronized void charge(long bytes) {
+        free.addAndGet(-bytes);
+        hold(bytes);
+    }
+
     /** Reserves memory, and returns false if the limit does not allow it. */
     synchronized boolean tryReserve(long bytes) {
         if (free.getAndUpdate(left -> left >= bytes ? left - bytes : left) < bytes) {
             return false;
         }
+        hold(bytes);
+        return true;
+    }
+
+    private void hold(long bytes) {
         if (refund == null) {
             refund = CLEANER.register(this, new Refund(free, held));
         }
         held.addAndGet(bytes);
-        return true;
     }
 
     synchronized void release(long bytes) {

@@ -39,6 +39,8 @@ public final class PendingWrites implements AutoCloseable {
     private final MountContents contents;
     private final long inode;
     private final MemoryAccount memory = MemoryAccount.forWrites();
+    /** The bytes for which {@link #memory} has no reservation. */
+    private final MemoryAccount unreserved = MemoryAccount.forSmallWrites();
     /** Disjoint runs by offset. */
     private final NavigableMap<Long, Run> runs = new TreeMap<>();
     private long bytesHeld;
@@ -61,6 +63,11 @@ public final class PendingWrites implements AutoCloseable {
     /** Returns whether the caller must commit these writes before it adds another. */
     public boolean isFull() {
         return isOutOfMemory || bytesHeld >= contents.options().blobBytes() || separateRuns >= MAX_RUNS;
+    }
+
+    /** Returns whether the writes of all files in the process use too much memory. The caller must then commit some before it adds another. */
+    public static boolean exceedMemory() {
+        return MemoryAccount.smallWritesExceedLimit();
     }
 
     /** Copies the remaining bytes of the buffer to an offset of the file. */
@@ -92,6 +99,9 @@ public final class PendingWrites implements AutoCloseable {
         sealed = null;
         bytesHeld += Math.max(length, OVERHEAD_BYTES);
         isOutOfMemory |= bytesHeld > SMALL_BYTES && !memory.tryReserve(Math.max(length, OVERHEAD_BYTES));
+        if (bytesHeld <= SMALL_BYTES || isOutOfMemory) {
+            unreserved.charge(Math.max(length, OVERHEAD_BYTES));
+        }
     }
 
     private void put(Run run) {
@@ -155,5 +165,6 @@ public final class PendingWrites implements AutoCloseable {
         runs.clear();
         sealed = null;
         memory.releaseAll();
+        unreserved.releaseAll();
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.gateway.fuse;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -106,7 +107,10 @@ final class CacheWatch implements AutoCloseable {
 
     private void tell(WatchEvent event) {
         if (event.name() != null && inodes.find(event.parent()) != null && event.kind() != WatchEvent.Kind.CHANGED) {
-            kernel.forgetName(event.parent(), event.name().bytes());
+            // Missing names are not cached, and a name that is replaced has an event of its own.
+            if (event.kind() != WatchEvent.Kind.CREATED) {
+                kernel.forgetName(event.parent(), event.name().bytes(), mayEvict(event));
+            }
             kernel.forgetInode(event.parent(), false);
         }
         Node node = inodes.find(event.inode());
@@ -121,6 +125,19 @@ final class CacheWatch implements AutoCloseable {
             cache.advance(node, event.version());
         } else {
             kernel.forgetInode(event.inode(), event.kind() == WatchEvent.Kind.CHANGED);
+        }
+    }
+
+    /** Returns false if the name may be that of a directory by now. Evicting it would make getcwd(3) fail in that directory. */
+    private boolean mayEvict(WatchEvent event) {
+        Node node = inodes.find(event.inode());
+        if (node == null || !node.known().isDirectory()) {
+            return node != null;
+        }
+        try {
+            return !namespace.lookup(mount, event.parent(), event.name(), 0).attributes().isDirectory();
+        } catch (NamespaceException e) {
+            return e.reason() == Reason.NOT_FOUND;
         }
     }
 

@@ -2,6 +2,7 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.content.ContentReader;
 import io.nokv.content.MountContents;
+import io.nokv.content.PendingWrites;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Condition;
@@ -27,6 +28,7 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -135,6 +137,7 @@ final class FileData {
     void write(Node node, long handleNumber, ByteBuffer bytes, long offset, boolean appends) throws IOException {
         FileState file = node.file();
         FileState.Handle handle = file.handle(handleNumber);
+        limitMemory();
         file.lock.writeLock().lock();
         try {
             if (file.pending != null && (file.pending.commit != null || file.pending.writes.isFull())) {
@@ -159,6 +162,13 @@ final class FileData {
             }
         } finally {
             file.lock.writeLock().unlock();
+        }
+    }
+
+    /** Commits the writes of any files while there are too many. The caller must hold no file's lock. */
+    private void limitMemory() {
+        for (Iterator<Node> files = dirty.values().iterator(); PendingWrites.exceedMemory() && files.hasNext();) {
+            flush(files.next());
         }
     }
 

@@ -103,6 +103,11 @@ public final class FuseMount implements AutoCloseable {
         return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);
     }
 
+    /** Unmounts the file system that a killed process has left on a mount point. Any other file system stays. */
+    public static void detachIfAbandoned(Path mountPoint) throws IOException {
+        KernelMount.detachIfAbandoned(mountPoint);
+    }
+
     /** Returns whether the file system is read-only, because it is a snapshot or the user may not write the mount. */
     public boolean isReadOnly() {
         return isReadOnly;

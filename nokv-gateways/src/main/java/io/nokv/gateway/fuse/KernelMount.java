@@ -8,13 +8,16 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** A mount of type fuse: brings each request of the kernel to a file system, on many threads, and the answer back. */
@@ -29,7 +32,12 @@ final class KernelMount implements AutoCloseable {
             return 0;
         }
 
-        /** Returns the number of requests that are served at once. */
+        /** Returns the limit up to which threads are added while all are busy. */
+        default int maxThreads() {
+            return threads();
+        }
+
+        /** Returns the number of requests that are served at once from the start. */
         default int threads() {
             return THREADS;
         }
@@ -46,6 +54,7 @@ final class KernelMount implements AutoCloseable {
     private static final int MOST_PAGES = 64;
     private static final int BUFFER_BYTES = MOST_PAGES * PAGE_BYTES + PAGE_BYTES;
     private static final int NOTICE_BYTES = 512;
+    private static final int STATFS_BYTES = 256;
     private static final int OPEN_READ_WRITE_CLOEXEC = 02000002;
     /** Any writer of the namespace can create set-user-ID files and devices, so the kernel must not honour them. */
     private static final int MOUNT_NOSUID = 2;
@@ -67,7 +76,8 @@ final class KernelMount implements AutoCloseable {
     /** On a read-only mount, the kernel keeps the locks itself. */
     private final boolean isReadOnly;
     private final Rounds rounds = new Rounds();
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private final AtomicInteger busyThreads = new AtomicInteger();
     /** Platform threads, because an invalidation blocks in the kernel. */
     private final ExecutorService deferred = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-deferred-", 0).factory());
@@ -109,9 +119,40 @@ final class KernelMount implements AutoCloseable {
         return new KernelMount(at, device, true, root, isReadOnly);
     }
 
+    /** Detaches the file system on a directory if it is NoKV's and its process has ended. */
+    static void detachIfAbandoned(Path directory) throws IOException {
+        Path absolute = directory.toAbsolutePath();
+        // Unlike stat(2), statfs(2) is never served from a cache.
+        if (Linux.call("statfs", absolute.toString(), new byte[STATFS_BYTES]) != -Errno.ENOTCONN) {
+            return;
+        }
+        String at = absolute.getParent().toRealPath().resolve(absolute.getFileName()).toString();
+        String escaped = at.replace("\\", "\\134").replace(" ", "\\040");
+        String type = new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8).lines()
+                .map(line -> line.split(" ")).filter(fields -> fields[1].equals(escaped)).map(fields -> fields[2])
+                .reduce("", (_, topmost) -> topmost);
+        if (!type.equals("fuse.nokv")) {
+            return;
+        }
+        if (Linux.call("geteuid") == 0) {
+            Linux.call("umount2", at, UNMOUNT_DETACH);
+        } else {
+            Fusermount.unmount(at);
+        }
+    }
+
     void serve(FileSystem files) {
         for (int i = 0; i < files.threads(); i++) {
-            threads.add(Thread.ofPlatform().daemon().name("fuse-" + i).start(() -> answerRequests(files)));
+            addThread(files);
+        }
+    }
+
+    private void addThread(FileSystem files) {
+        synchronized (threads) {
+            if (threads.size() < files.maxThreads()) {
+                threads.add(
+                        Thread.ofPlatform().daemon().name("fuse-" + threads.size()).start(() -> answerRequests(files)));
+            }
         }
     }
 
@@ -135,6 +176,9 @@ final class KernelMount implements AutoCloseable {
                 } else if (length < 0) {
                     continue; // a request that was taken back meanwhile, or a signal
                 }
+                if (busyThreads.incrementAndGet() >= threads.size()) {
+                    addThread(files);
+                }
                 int round = rounds.enter();
                 try {
                     request.received(length);
@@ -144,6 +188,7 @@ final class KernelMount implements AutoCloseable {
                     }
                 } finally {
                     rounds.leave(round);
+                    busyThreads.decrementAndGet();
                 }
             }
         }
@@ -231,10 +276,14 @@ final class KernelMount implements AutoCloseable {
         notify(Protocol.NOTIFY_STORE, out -> out.putLong(inode).putLong(size - 1).putInt(1).putInt(0).put(lastByte));
     }
 
-    /** The kernel forgets where a name leads, or that it leads nowhere. */
-    void forgetName(long parent, byte[] name) {
+    /**
+     * Makes the kernel look a name up again.
+     *
+     * @param evicts whether the kernel also drops the entry, which frees its inode. A kernel that predates FUSE 7.38 always does
+     */
+    void forgetName(long parent, byte[] name, boolean evicts) {
         notify(Protocol.NOTIFY_INVAL_ENTRY, out -> out.putLong(Request.kernelNumber(parent, root)).putInt(name.length)
-                .putInt(0).put(name).put((byte) 0));
+                .putInt(evicts ? 0 : Protocol.EXPIRE_ONLY).put(name).put((byte) 0));
     }
 
     private void notify(int code, Consumer<ByteBuffer> body) {

@@ -24,6 +24,10 @@ import java.util.List;
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     private static final int EXCLUSIVE = 0200;
+    /** Each writer that waits for the blob store occupies a thread. */
+    private static final int MAX_THREADS = 256;
+    /** The largest number of seconds whose nanoseconds fit a long. */
+    private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000_000L;
     /** The capacity that is reported for a blob store in S3, which has no limit. */
     private static final long BUCKET_BYTES = 1L << 50;
 
@@ -47,6 +51,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.files = files;
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
+    }
+
+    @Override
+    public int maxThreads() {
+        return MAX_THREADS;
     }
 
     @Override
@@ -290,7 +299,10 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         if ((which & set) == 0) {
             return null;
         }
-        return (which & setNow) != 0 ? Node.now() : seconds * 1_000_000_000L + nanos;
+        long clamped = Math.clamp(seconds, -MAX_SECONDS, MAX_SECONDS);
+        return (which & setNow) != 0
+                ? Node.now()
+                : clamped * 1_000_000_000L + (Math.abs(clamped) == MAX_SECONDS ? 0 : nanos);
     }
 
     /** Returns the quota of the mounted directory, or its totals if it has none. */

@@ -82,6 +82,7 @@ final class Protocol {
     static final int NOTIFY_INVAL_INODE = 2;
     static final int NOTIFY_INVAL_ENTRY = 3;
     static final int NOTIFY_STORE = 4;
+    static final int EXPIRE_ONLY = 1;
 
     private Protocol() {}
 }

@@ -49,6 +49,7 @@ public final class FuseCommand extends GatewayCommand {
         if (snapshot != null && nameCacheMillis != 0) {
             throw new IOException("--name-cache cannot be combined with --snapshot, whose names are always cached");
         }
+        FuseMount.detachIfAbandoned(mountPoint);
         if (!Files.isDirectory(mountPoint)) {
             throw new IOException(
                     "cannot mount on " + mountPoint + ": it is not a directory; create it, or run umount on it "

@@ -131,9 +131,10 @@ class GrowingFileTest {
 
     private Void tail(FileChannel file, long offset) throws IOException {
         ByteBuffer next = ByteBuffer.allocateDirect(1);
-        while (!isDone && next.hasRemaining()) {
-            assertTrue(file.read(next, offset) < 0 || next.get(0) == 'x', "read a byte that nobody has written");
+        while (!isDone && file.read(next, offset) < 0) {
+            // These reads are the load. With a pause, they would miss the moment in which the size changes.
         }
+        assertTrue(next.hasRemaining() || next.get(0) == 'x', "read a byte that nobody has written");
         return null;
     }
 

@@ -322,6 +322,12 @@ class SharedMountsTest {
     }
 
     @Test
+    void aTimeBeyondTheRangeIsClamped() throws Exception {
+        assertEquals("0\n9223372036\n-9223372036\n",
+                run("for t in 10000000000 -10000000000; do touch -d @$t mounted/far; stat -c %Y second/far; done"));
+    }
+
+    @Test
     void aDamagedBlobGivesAnError() throws IOException {
         Files.writeString(first.resolve("damaged"), "original bytes");
         EmbeddedNamespace.damageBlob(client, "/damaged", scratch.resolve("contents"));
