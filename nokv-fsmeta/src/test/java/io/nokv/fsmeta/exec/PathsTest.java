@@ -136,7 +136,8 @@ class PathsTest {
         namespace.setQuota(MOUNT, stat("/d").inode(), 10, 0);
         Change large = Change.create(MOUNT, at("/d/f"), new NewInode(FileType.FILE, 0644, 0, 0, 11, 0, null, null));
         assertEquals(Reason.QUOTA_EXCEEDED, namespace
-                .transact(List.of(large.replacing().allowingFailure(), create("/g")), null).getFirst().refusal().reason());
+                .transact(List.of(large.replacing().allowingFailure(), create("/g")), null).getFirst().refusal()
+                .reason());
         assertEquals(old, stat("/d/f").inode());
         assertEquals(Reason.ALREADY_EXISTS, rejection(create("/d").replacing()));
     }

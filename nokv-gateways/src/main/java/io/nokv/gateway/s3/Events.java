@@ -3,6 +3,7 @@ package io.nokv.gateway.s3;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -11,26 +12,40 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
 
 /**
  * What happens to the objects of a bucket, whoever does it, as lines of JSON in the format of S3's event notifications. One thread.
  */
 final class Events {
+    private record Name(long parent, FileName name) {}
+
     private static final long PATIENCE_MILLIS = 10_000;
     /** Within this time the other events of a transaction have come, too. */
     private static final long SAME_COMMIT_MILLIS = 100;
+    private static final int MAX_HANDLED = 10_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Objects objects;
     private final String bucket;
     private final String prefix;
     private final long root;
+    /** The requested names of events, which may end in an asterisk. An empty list selects all. */
+    private final List<String> filter;
+    /** The names that the current transaction has changed most recently. Each of its steps has an event, but an object needs only one. */
+    private final SequencedSet<Name> handled = new LinkedHashSet<>();
+    private long handledVersion;
 
     Events(Objects objects, Request request) {
         this.objects = objects;
         this.bucket = request.bucket();
         this.prefix = request.query().getOrDefault("prefix", "");
         this.root = objects.bucket(bucket, 0);
+        this.filter = Stream.of(request.query().get("events").split(",")).filter(name -> name.startsWith("s3:"))
+                .toList();
     }
 
     Namespace.Watch watch(long cursor) {
@@ -51,16 +66,46 @@ final class Events {
                 out.flush();
                 continue;
             }
+            if (event.name() == null) {
+                continue;
+            }
+            boolean isFirst = markHandled(event);
             switch (event.kind()) {
                 case CREATED, LINKED -> line(out, "s3:ObjectCreated:Put", event);
                 case RENAMED_TO -> line(out, "s3:ObjectCreated:Copy", event);
                 case RENAMED_FROM -> line(out, "s3:ObjectRemoved:Delete", event);
                 case REMOVED -> removed = event;
                 case CHANGED -> {
-                    // The attributes of a new object.
+                    if (isFirst) {
+                        line(out, "s3:ObjectCreated:Put", event);
+                    }
                 }
             }
         }
+    }
+
+    /** Returns whether this is the first event of its name in its transaction. */
+    private boolean markHandled(WatchEvent event) {
+        if (event.version() != handledVersion) {
+            handledVersion = event.version();
+            handled.clear();
+        } else if (handled.size() >= MAX_HANDLED) {
+            handled.removeFirst();
+        }
+        return handled.add(new Name(event.parent(), event.name()));
+    }
+
+    private boolean isRequested(String name) {
+        return filter.isEmpty() || filter.stream().anyMatch(
+                wanted -> wanted.endsWith("*")
+                        ? name.startsWith(wanted.substring(0, wanted.length() - 1))
+                        : name.equals(wanted));
+    }
+
+    /** Returns whether the commit at {@code version} has changed the bytes of a file that existed before. */
+    private boolean isRewritten(Entry entry, long version) {
+        Entry before = entry(entry.inode(), version - 1);
+        return before != null && !objects.hasSameBytes(before.attributes(), version - 1, entry.attributes(), version);
     }
 
     /** Whether the entry went because another one took its place in the same transaction. */
@@ -70,13 +115,17 @@ final class Events {
     }
 
     private void line(OutputStream out, String name, WatchEvent event) throws IOException {
+        if (!isRequested(name)) {
+            return;
+        }
         boolean removes = name.startsWith("s3:ObjectRemoved");
         // As it was then, since it may be gone or elsewhere by now.
         long version = event.version() - (removes ? 1 : 0);
         Entry entry = entry(event.inode(), version);
         String path = entry == null || entry.attributes().isDirectory() ? null : path(event.parent(), version);
         String key = path == null ? null : path + new String(event.name().bytes(), StandardCharsets.UTF_8);
-        if (key == null || !key.startsWith(prefix)) {
+        if (key == null || !key.startsWith(prefix)
+                || (event.kind() == WatchEvent.Kind.CHANGED && !isRewritten(entry, version))) {
             return;
         }
         ObjectNode line = JSON.createObjectNode();

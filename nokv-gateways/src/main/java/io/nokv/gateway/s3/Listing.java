@@ -44,7 +44,9 @@ final class Listing {
         boolean second = request.query().getOrDefault("list-type", "").equals("2");
         String token = request.query().get("continuation-token");
         String after = request.query().getOrDefault(second ? "start-after" : "marker", "");
-        next = second && token != null ? decode(token) : after.isEmpty() ? Bytes.EMPTY : after(after);
+        next = second && token != null
+                ? decode(token)
+                : after.isEmpty() ? Bytes.EMPTY : after(after, prefix, delimiter);
         BucketTree bucket = new BucketTree(objects, request.bucket(), prefix, request.version());
         if (maxKeys > 0) {
             read(bucket);
@@ -90,7 +92,7 @@ final class Listing {
     }
 
     /** As S3 has it, a common prefix that {@code after} begins with is over. */
-    private byte[] after(String after) {
+    static byte[] after(String after, String prefix, String delimiter) {
         int end = delimiter.isEmpty() || !after.startsWith(prefix) ? -1 : after.indexOf(delimiter, prefix.length());
         return end < 0
                 ? Bytes.successor(utf8(after))
@@ -114,7 +116,7 @@ final class Listing {
             next = page.next();
             version = page.version();
             for (TreePage.Item item : page.items()) {
-                byte[] common = delimiter.isEmpty() ? null : commonPrefix(item.key());
+                byte[] common = delimiter.isEmpty() ? null : commonPrefix(item.key(), prefix, delimiter);
                 if (common == null) {
                     found.add(item);
                 } else {
@@ -139,7 +141,7 @@ final class Listing {
     }
 
     /** Null for a key that has no delimiter behind the prefix. */
-    private byte[] commonPrefix(byte[] key) {
+    static byte[] commonPrefix(byte[] key, String prefix, String delimiter) {
         // One char a byte, so that places in the text are places in the key.
         String text = new String(key, StandardCharsets.ISO_8859_1);
         String wanted = new String(utf8(delimiter), StandardCharsets.ISO_8859_1);

@@ -5,6 +5,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -250,6 +251,23 @@ final class Objects {
                 default -> throw e;
             };
         }
+    }
+
+    /** Returns whether an inode has the same bytes at two read versions. If in doubt, it returns false. */
+    boolean hasSameBytes(Attributes first, long firstVersion, Attributes second, long secondVersion) {
+        if (first.size() != second.size()) {
+            return false;
+        }
+        boolean hasSameMtime = first.mtimeNs() == second.mtimeNs();
+        // A compaction changes the extents, but no time.
+        if (first.type() != FileType.FILE || (hasSameMtime && first.ctimeNs() == second.ctimeNs())) {
+            return true;
+        }
+        ContentPage a = namespace.contents().read(mount, first.inode(), 0, 0, Content.MAX_EXTENTS, firstVersion);
+        ContentPage b = namespace.contents().read(mount, first.inode(), 0, 0, Content.MAX_EXTENTS, secondVersion);
+        boolean identifiesBytes = a.content().kind() == Content.Kind.EXTENTS
+                || a.content().kind() == Content.Kind.INLINE;
+        return a.next() == 0 && a.content().equals(b.content()) && (identifiesBytes || hasSameMtime);
     }
 
     // ---- changes ------------------------------------------------------------------------------------------------

@@ -30,7 +30,7 @@ record Request(String method, String path, SortedMap<String, String> query, Sort
         SortedMap<String, String> headers = new TreeMap<>();
         for (Map.Entry<String, List<String>> header : exchange.getRequestHeaders().entrySet()) {
             List<String> values = new ArrayList<>();
-            header.getValue().forEach(value -> values.add(value == null ? "" : value.strip().replaceAll(" +", " ")));
+            header.getValue().forEach(value -> values.add(value == null ? "" : value.strip()));
             headers.put(header.getKey().toLowerCase(Locale.ROOT), String.join(",", values));
         }
         return new Request(exchange.getRequestMethod(), Uris.decode(exchange.getRequestURI().getRawPath(), false),

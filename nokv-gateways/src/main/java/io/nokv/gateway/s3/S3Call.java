@@ -58,7 +58,7 @@ enum S3Call {
     /** The parameters and headers of which only some values are implemented. */
     private static final Map<String, List<String>> VALUES = Map.ofEntries(
             Map.entry("list-type", List.of("2")), Map.entry("encoding-type", List.of("url")),
-            Map.entry("fetch-owner", List.of("true", "false")), Map.entry("version-id-marker", List.of("")),
+            Map.entry("fetch-owner", List.of("true", "false")),
             Map.entry("x-amz-acl", List.of("private", "bucket-owner-full-control")),
             Map.entry("x-amz-object-ownership", List.of("BucketOwnerEnforced")),
             Map.entry("x-amz-bucket-object-lock-enabled", List.of("false")),

@@ -155,7 +155,8 @@ final class SignatureV4 {
         StringBuilder canonical = new StringBuilder(request.method()).append('\n')
                 .append(Uris.encode(request.path(), true)).append('\n').append(Uris.canonicalQuery(query)).append('\n');
         for (String name : signedHeaders.split(";")) {
-            canonical.append(name).append(':').append(reading.apply(request.headers().getOrDefault(name, "")))
+            canonical.append(name).append(':')
+                    .append(reading.apply(request.headers().getOrDefault(name, "").replaceAll(" +", " ")))
                     .append('\n');
         }
         return canonical.append('\n').append(signedHeaders).append('\n').append(payload).toString();

@@ -59,8 +59,10 @@ final class Uris {
                     continue;
                 }
                 int equals = pair.indexOf('=');
-                parameters.put(decode(equals < 0 ? pair : pair.substring(0, equals), true),
-                        equals < 0 ? "" : decode(pair.substring(equals + 1), true));
+                String name = decode(equals < 0 ? pair : pair.substring(0, equals), true);
+                // Only the filter of events is a list.
+                parameters.merge(name, equals < 0 ? "" : decode(pair.substring(equals + 1), true),
+                        (earlier, later) -> name.equals("events") ? earlier + "," + later : later);
             }
         }
         return parameters;

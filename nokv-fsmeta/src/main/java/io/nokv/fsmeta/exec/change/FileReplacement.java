@@ -62,6 +62,7 @@ public final class FileReplacement {
             }
         }
         return new NewInode(FileType.FILE, mode, uid, gid, given.size(), 0, given.times(), null)
+                .withNumber(given.number())
                 .withFacts(given.facts().after(false, uid != given.uid(), gid != given.gid()));
     }
 }

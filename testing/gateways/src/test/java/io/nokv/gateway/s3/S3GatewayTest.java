@@ -4,7 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.examples.s3.S3Gateway;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
@@ -32,6 +38,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -42,6 +49,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -251,6 +259,88 @@ class S3GatewayTest {
                 assertTrue(line.contains("\"eventName\":\"" + expected + "\"") && line.contains("\"key\":\"a/b\""),
                         line);
             }
+        }
+    }
+
+    /** Gives a file other bytes, and always the same mtime. */
+    private static void rewrite(String path, String text) {
+        client.apply(Change.of(new Mutation.WriteContent(MOUNT, 0,
+                new ContentChange.Replace(Content.inline(text.getBytes(StandardCharsets.UTF_8))), 1L))
+                .at(EntryPath.of(path)), null);
+    }
+
+    /** Returns the next events up to a removal: the size of each new object, and then the removed key. */
+    private static List<String> eventsUntilRemoval(Stream<String> lines) throws IOException {
+        List<String> events = new ArrayList<>();
+        for (Iterator<String> all = lines.filter(line -> !line.isEmpty()).iterator();;) {
+            JsonNode object = new ObjectMapper().readTree(all.next()).at("/Records/0/s3/object");
+            events.add(object.get(object.has("size") ? "size" : "key").asText());
+            if (!object.has("size")) {
+                return events;
+            }
+        }
+    }
+
+    @Test
+    void eventsAnnounceNewBytesAndCanBeFiltered() throws Exception {
+        bucket("rewritten");
+        try (Stream<String> all = HTTP.send(request("/rewritten?events").build(), HttpResponse.BodyHandlers.ofLines())
+                .body();
+                Stream<String> removals = HTTP.send(request("/rewritten?events=s3:ObjectRemoved:*").build(),
+                        HttpResponse.BodyHandlers.ofLines()).body();
+                Stream<String> both = HTTP
+                        .send(request("/rewritten?events=s3:ObjectCreated:Put&events=s3:ObjectRemoved:*").build(),
+                                HttpResponse.BodyHandlers.ofLines())
+                        .body()) {
+            long inode = client.apply(Change.create(MOUNT, EntryPath.of("/rewritten/f"), NewInode.file(0644)), null)
+                    .entry().inode();
+            rewrite("/rewritten/f", "one");
+            rewrite("/rewritten/f", "two");
+            client.apply(new Mutation.SetAttr(MOUNT, inode, 0600, null, null, null, null, 5L, null), null);
+            send("DELETE", "/rewritten/f", "");
+            assertEquals(List.of("0", "3", "3", "f"), eventsUntilRemoval(all));
+            assertEquals(List.of("0", "3", "3", "f"), eventsUntilRemoval(both));
+            assertEquals(List.of("f"), eventsUntilRemoval(removals));
+        }
+    }
+
+    @Test
+    void versionsHaveDelimitersDeleteMarkersAndEveryRewrite() throws Exception {
+        bucket("history");
+        for (String key : List.of("a", "b-1", "b-2", "d/1", "d/2", "e/1", "gone")) {
+            send("PUT", "/history/" + key, "x");
+        }
+        rewrite("/history/a", "one");
+        long root = client.lookup(MOUNT, Namespace.ROOT_INODE, FileName.of("history"), 0).inode();
+        String old = Long.toString(client.snapshotSubtree(MOUNT, root, "old").readVersion());
+        rewrite("/history/a", "two");
+        send("DELETE", "/history/e/1", "");
+        send("DELETE", "/history/gone", "");
+        for (int maxKeys : List.of(1, 2, 1_000)) {
+            assertEquals(List.of("a", "a", "b-1", "b-2", "d/", "e/", "gone", "gone"), listVersions("/", maxKeys));
+            assertEquals(List.of("a", "a", "b-", "d/1", "d/2", "e/1", "e/1", "gone", "gone"),
+                    listVersions("-", maxKeys));
+        }
+        String gone = text(send("GET", "/history?versions&prefix=gone", ""));
+        assertTrue(gone.contains("<DeleteMarker><VersionId>null</VersionId><IsLatest>true</IsLatest>"), gone);
+        assertEquals(List.of(old), all("VersionId",
+                text(send("GET", "/history?versions&prefix=a&key-marker=a&version-id-marker=null", ""))));
+    }
+
+    /** Returns the sorted keys and common prefixes of all pages. */
+    private static List<String> listVersions(String delimiter, int maxKeys) throws Exception {
+        List<String> names = new ArrayList<>();
+        for (String markers = "";;) {
+            String page = text(
+                    send("GET", "/history?versions&delimiter=" + delimiter + "&max-keys=" + maxKeys + markers, ""));
+            List<String> listed = Stream.concat(all("Key", page).stream(), all("Prefix", page).stream())
+                    .filter(name -> !name.isEmpty()).toList();
+            names.addAll(listed);
+            if (!page.contains("<IsTruncated>true")) {
+                return names.stream().sorted().toList();
+            }
+            markers = "&key-marker=" + all("NextKeyMarker", page).getFirst() + "&version-id-marker="
+                    + all("NextVersionIdMarker", page).getFirst();
         }
     }
 

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
@@ -21,6 +22,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.gateway.SecuredServer;
 import io.nokv.testing.Tier;
@@ -32,6 +34,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -242,6 +245,27 @@ class S3ProtectionTest {
         assertEquals("text/csv", after.contentType());
     }
 
+    /** A file with many extents gets them back after its attributes. */
+    @ParameterizedTest
+    @CsvSource({"1", "100"})
+    void aRollbackRestoresTheHeadersWithTheBytes(int extentCount) {
+        String key = "rollback" + extentCount + "/f";
+        put(admin, key);
+        long inode = inode(key);
+        Extent bytes = namespace.contents().read(MOUNT, inode, 0, 0, 1, 0).content().extents().getFirst();
+        long top = inode("rollback" + extentCount);
+        long version = 0;
+        for (int shift : List.of(0, 1)) {
+            namespace.transact(MountContents.replace(MOUNT, inode, Content.ofExtents(1_000,
+                    IntStream.range(0, extentCount).mapToObj(i -> bytes.at(10L * i + shift)).toList())
+                    .withChecksum("etag:" + shift)), null);
+            setXattr(key, "s3.content-encoding", new byte[]{'b', 'r'});
+            version = version == 0 ? namespace.snapshotSubtree(MOUNT, top, "before").readVersion() : version;
+        }
+        namespace.restoreSubtree(MOUNT, top, version, RestoreResult.Missing.REFUSE, _ -> {});
+        assertEquals("br", admin.headObject(head -> head.bucket(BUCKET).key(key)).contentEncoding());
+    }
+
     @Test
     void anAttributeThatCameWithNoUploadStays() {
         put(admin, "own");
@@ -249,5 +273,12 @@ class S3ProtectionTest {
         setXattr("own", "user.mtime", new byte[]{'1'});
         namespace.transact(MountContents.replace(MOUNT, inode("own"), Content.inline(new byte[2])), null);
         assertEquals(Map.of("mtime", "1"), admin.headObject(head -> head.bucket(BUCKET).key("own")).metadata());
+    }
+
+    @Test
+    void metadataKeepsItsSpaces() {
+        Map<String, String> metadata = Map.of("title", "two  spaces");
+        admin.putObject(put -> put.bucket(BUCKET).key("spaces").metadata(metadata), RequestBody.empty());
+        assertEquals(metadata, admin.headObject(head -> head.bucket(BUCKET).key("spaces")).metadata());
     }
 }

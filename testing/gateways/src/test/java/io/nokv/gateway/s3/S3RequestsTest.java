@@ -216,9 +216,10 @@ class S3RequestsTest {
         }
         for (String target : List.of("plain?acl", "plain?partNumber=2", "?logging", "?uploads&max-keys=1",
                 "?list-type=3",
-                "?start-after=a", "?versions&version-id-marker=1")) {
+                "?start-after=a")) {
             fails("NotImplemented", send("GET", target, ""));
         }
+        fails("InvalidArgument", send("GET", "?versions&version-id-marker=1", ""));
         fails("NotImplemented", send("GET", "plain", "", "Range", "bytes=0-0,2-2"));
         fails("NotImplemented", send("DELETE", "plain?tagging", ""));
         fails("NotImplemented", send("POST", "plain?uploads", "", "x-amz-server-side-encryption", "AES256"));
