@@ -11,7 +11,9 @@ import picocli.CommandLine.ParseResult;
 
 /** The check that no argument for a local path is a URL. It runs before every command, and recognizes such an argument by its type or label. */
 final class PathArguments {
-    private static final Set<String> LABELS = Set.of("FILE", "DIR", "DIR|FILE", "SRC");
+    /** The label of an option that takes a local path or an {@code s3://} address. */
+    private static final String LOCATION = "LOCATION";
+    private static final Set<String> LABELS = Set.of("FILE", "DIR", "DIR|FILE", "SRC", LOCATION);
     /** The commands whose positional arguments can be {@code s3://} addresses. */
     private static final Set<String> S3_READERS = Set.of("nokv import", "nokv load", "nokv export", "nokv backup",
             "nokv restore", "nokv push");
@@ -30,7 +32,8 @@ final class PathArguments {
     }
 
     private static void check(ParseResult command, ArgSpec argument) {
-        boolean readsS3 = argument.isPositional() && S3_READERS.contains(command.commandSpec().qualifiedName());
+        boolean readsS3 = argument.paramLabel().equals(LOCATION)
+                || (argument.isPositional() && S3_READERS.contains(command.commandSpec().qualifiedName()));
         String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
         for (String value : argument.originalStringValues()) {
             String rejection = LocalPath.rejection(readsS3 ? "unless it starts with s3://, " + name : name, value);

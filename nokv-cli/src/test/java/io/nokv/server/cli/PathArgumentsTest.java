@@ -38,7 +38,8 @@ class PathArgumentsTest {
             "FIELD=COLUMN", "FORMAT", "FROM", "HOST:PORT", "HOW", "ID", "MODE", "MOUNT", "MOUNT[:/PATH]", "N", "NAME",
             "NAMES", "OPERATOR", "ORDER", "OWNER", "P", "PATH", "PREFIX", "READ_VERSION", "REGION", "ROLE",
             "ROOT_INODE", "SIZE", "ORIGIN", "TO_PATH", "SNAPSHOT", "BUCKET=PATH@SNAPSHOT", "SQL",
-            "CONSUMER", "LABEL", "PATH[@VERSION]", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION", "ZONE");
+            "GLOB", "CONSUMER", "LABEL", "PATH[@VERSION]", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION",
+            "ZONE");
     private static final Set<String> OTHER_FIELDS = Set.of("avatica.authentication", "mount",
             "listen", "store.url", "store.peerAddress",
             "jdbc.dialect", "http.dataPages", "log.level", "log.format", "cluster.role", "backup.destination",
@@ -57,8 +58,8 @@ class PathArgumentsTest {
         List<String> accepting = new ArrayList<>();
         tryArguments(root, root.getCommandSpec(), rejecting, accepting);
         assertEquals(
-                List.of("import " + URL, "push " + URL, "backup " + URL, "restore " + URL, "export " + URL,
-                        "load " + URL),
+                List.of("sql --backup " + URL, "import " + URL, "load " + URL, "export " + URL, "push " + URL,
+                        "backup " + URL, "restore " + URL),
                 accepting);
         assertTrue(rejecting.containsAll(List.of("sql --output " + URL,
                 "cluster up --dir " + URL)), rejecting.toString());
@@ -92,7 +93,8 @@ class PathArgumentsTest {
     @Test
     void aCommandWithAUrlIsAUsageError() {
         for (String line : List.of("backup gs://bucket/x", "export hdfs://host/x.parquet", "restore file:/backups",
-                "import gs://bucket/x", "load a.csv https://host/b.csv", "sql -e VALUES(1) --data=" + URL)) {
+                "sql --backup gs://bucket/x", "import gs://bucket/x", "load a.csv https://host/b.csv",
+                "sql -e VALUES(1) --data=" + URL)) {
             String err = CapturedRun.of(line.split(" ", -1)).expect(2).err();
             assertTrue(err.contains(REJECTED), err);
         }
