@@ -107,7 +107,9 @@ public final class TreeReader {
 
     private static boolean hasXattrs(LocalNamespace local, String mount, long version) {
         try (NamespaceView view = local.view(version); Rows<?> xattrs = view.scanXattrs(mount, 0, 0)) {
-            return xattrs.next() != null;
+            // The scan skips the trash.
+            return xattrs.next() != null
+                    || (view.batchGetAttr(mount, List.of(Namespace.TRASH_INODE)).getFirst() != null);
         }
     }
 

@@ -29,6 +29,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -169,6 +171,7 @@ class OwnedKindsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag(Tier.SYSTEM)
     void aPurgeKeepsTheKindsThatTheListStates(boolean ofMount) {
         kinds(_ -> true).forEach(this::create);
         if (ofMount) {

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores, exports and purges of a mount that owns objects of many kinds. All tests share one server, and one backup of its mount {@code ml}. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 final class PartialRestoreTest {
     private static final long ROOT = Namespace.ROOT_INODE;
     private static final String PASSWORD = "correct horse";
@@ -403,5 +403,16 @@ final class PartialRestoreTest {
         namespace.retireMount("purged");
         assertMentions(nokv("root", "mount purge purged").expect(0).err(), "deletes 1 table (results)",
                 "keeps 1 snapshot");
+    }
+
+    @Test
+    void aTreeInTheTrashIsRestoredWithItsAttributes() {
+        namespace.registerMount("bin");
+        sql("bin", "INSERT INTO files (path, xattrs) VALUES ('/d/f', '{\"user.label\": \"cat\"}')");
+        namespace.apply(new Mutation.RemoveSubtree("bin", ROOT, FileName.of("d")), null);
+        String entry = namespace.ownedObjects("bin", ROOT, 0).getFirst().names().getFirst();
+        nokv("root", "backup " + path("with-trash")).expect(0);
+        nokv("root", "restore " + path("with-trash") + " --mount bin --path /.trash/" + entry + "/d --to /d").expect(0);
+        assertEquals(List.of("cat"), sql("bin", "SELECT xattrs ->> 'user.label' FROM files WHERE path = '/d/f'"));
     }
 }

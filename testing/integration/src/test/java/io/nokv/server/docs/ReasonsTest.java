@@ -26,7 +26,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceChange;
@@ -314,7 +313,7 @@ class ReasonsTest {
             }
             for (long inode : inodes) {
                 note("RestoreMount",
-                        () -> namespace.restoreMount(mount, new MountRestore.AddGrant(inode, "none", Privilege.READ)));
+                        () -> namespace.restoreMount(mount, new MountRestore.AddSchedule(inode, 0, 0, 1, "")));
                 note("ListOwnedObjects", () -> namespace.ownedObjects(mount, inode, 0));
             }
             note("GetMount", () -> namespace.mount(mount));
