@@ -25,7 +25,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
 
     /** Known names, as documented in {@link NokvDriver}. */
     static final Set<String> NAMES = Set.of("user", "password", "passwordFile", "tokenFile", "mount", "timeZone",
-            "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot",
+            "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot", "snapshotViews",
             "connectTimeoutMillis", "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert",
             "sslkey");
 

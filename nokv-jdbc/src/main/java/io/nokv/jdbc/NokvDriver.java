@@ -191,7 +191,7 @@ public final class NokvDriver extends UnregisteredDriver {
         out.put("timeZone", ConnectionUrl.zone(properties).getID());
         out.put("instants", "true");
         for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis", "maxStalenessMillis",
-                "dialect", "snapshot"}) {
+                "dialect", "snapshot", "snapshotViews"}) {
             boolean told = !name.equals("password") || !url.kind().equals("remote");
             if (told && properties.containsKey(name)) {
                 out.put(name, properties.get(name));

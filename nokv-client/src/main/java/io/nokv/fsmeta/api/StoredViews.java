@@ -9,8 +9,18 @@ public interface StoredViews {
     @Nullable
     StoredView find(String mount, String name);
 
+    /** Returns the view as it was at a version, or null. The user's current privileges apply. */
+    default @Nullable StoredView find(String mount, String name, long version) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot read earlier definitions of views");
+    }
+
     /** Returns the views in the order of their names. */
     List<StoredView> list(String mount);
+
+    /** Returns the views as they were at a version. The user's current privileges apply. */
+    default List<StoredView> list(String mount, long version) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot read earlier definitions of views");
+    }
 
     /** Creates or replaces a view. A replaced view keeps its owner and readers. ALREADY_EXISTS unless {@code replace}; TOO_LARGE. */
     void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace);

@@ -34,6 +34,28 @@ final class GuardedViews implements StoredViews {
         return all.list(mount).stream().filter(this::isVisible).toList();
     }
 
+    @Override
+    public @Nullable StoredView find(String mount, String name, long version) {
+        rights.requireRead(mount);
+        StoredView view = all.find(mount, name, version);
+        return view != null && isStillVisible(mount, view) ? view : null;
+    }
+
+    @Override
+    public List<StoredView> list(String mount, long version) {
+        rights.requireRead(mount);
+        return all.list(mount, version).stream().filter(view -> isStillVisible(mount, view)).toList();
+    }
+
+    /** Applies the grants of today's view to an earlier definition, unless another user has taken the name. Earlier grants cannot be revoked. */
+    private boolean isStillVisible(String mount, StoredView earlier) {
+        if (owns(earlier)) {
+            return true;
+        }
+        StoredView today = all.find(mount, earlier.name());
+        return today != null && today.owner() == earlier.owner() && isVisible(today);
+    }
+
     private boolean isVisible(StoredView view) {
         return owns(view) || view.readers().contains(StoredView.PUBLIC) || rights.isAmong(view.readers());
     }

@@ -32,6 +32,9 @@ public interface SessionState {
     /** Sends a notice to the client, unless {@code client_min_messages} suppresses it. */
     void notice(String message);
 
+    /** Sends a warning with SQLSTATE 01000. A protocol without warnings carries it as a notice. */
+    void warn(String message);
+
     ZoneId zone();
 
     boolean readOnly();

@@ -43,6 +43,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
                 case "user" -> user = value;
                 case "mount" -> mount = value;
                 case "snapshot" -> settings.compute(SettingRegistry.SNAPSHOT, (_, _) -> value.isEmpty() ? null : value);
+                case "snapshotViews" -> settings.put(SettingRegistry.SNAPSHOT_VIEWS, value);
                 case "timeZone", "timezone" -> zone = zone(name, value);
                 case "instants" -> instants = Boolean.parseBoolean(value);
                 case "statementTimeoutMillis" ->

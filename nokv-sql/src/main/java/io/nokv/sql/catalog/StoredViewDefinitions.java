@@ -8,11 +8,21 @@ import io.nokv.sql.api.Column;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stored views of one mount that a user may read, as the planner and the catalog need them. */
-public record StoredViewDefinitions(LocalNamespace namespace, String mount) {
+/**
+ * The stored views of one mount that a user may read, as the planner and the catalog need them.
+ *
+ * @param version the version of the definitions, or 0 for the latest
+ */
+public record StoredViewDefinitions(LocalNamespace namespace, String mount, long version) {
+    public StoredViewDefinitions(LocalNamespace namespace, String mount) {
+        this(namespace, mount, 0);
+    }
+
     public @Nullable ViewDefinition find(String name) {
         try {
-            StoredView view = namespace.storedViews().find(mount, name);
+            StoredView view = version == 0
+                    ? namespace.storedViews().find(mount, name)
+                    : namespace.storedViews().find(mount, name, version);
             return view == null ? null : definition(view);
         } catch (NamespaceException e) {
             // A built-in table is empty in a mount that the user can no longer see, also if a view could hide it.
@@ -26,7 +36,8 @@ public record StoredViewDefinitions(LocalNamespace namespace, String mount) {
     /** A mount that the user can no longer see has no views, as its tables have no rows. */
     public List<ViewDefinition> all() {
         try {
-            return namespace.storedViews().list(mount).stream().map(StoredViewDefinitions::definition).toList();
+            return (version == 0 ? namespace.storedViews().list(mount) : namespace.storedViews().list(mount, version))
+                    .stream().map(StoredViewDefinitions::definition).toList();
         } catch (NamespaceException e) {
             if (e.reason() == Reason.MOUNT_NOT_FOUND) {
                 return List.of();

@@ -416,7 +416,8 @@ final class SessionExecutor implements SqlExecutor {
 
     @Override
     public SqlCatalog catalog() {
-        return new SessionCatalog(views, context.temporary).extend(engine.catalog(), context::tables);
+        return new SessionCatalog(new SessionViews(context).definitions(), context.temporary).extend(engine.catalog(),
+                context::tables);
     }
 
     @Override

@@ -160,6 +160,9 @@ final class SessionPlans {
     SqlResult run(Prepared prepared, Function<Prepared, Object[]> bind, Function<Prepared, SqlResult> attempt) {
         for (int plans = 1;; plans++) {
             Prepared plan = current(prepared, bind, plans > 1);
+            if (plans == 1) {
+                new SessionViews(context).warnOfChanged(plan.views().values());
+            }
             if (plan.tables().isEmpty()) {
                 return attempt.apply(plan);
             }

@@ -3,7 +3,6 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.catalog.StoredTables;
-import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.parse.HistoricalTable;
@@ -36,7 +35,7 @@ final class SessionRelations implements StoredRelations {
 
     @Override
     public @Nullable ViewDefinition view(String name) {
-        return new StoredViewDefinitions(context.namespace, mount()).find(name);
+        return new SessionViews(context).definitions().find(name);
     }
 
     @Override

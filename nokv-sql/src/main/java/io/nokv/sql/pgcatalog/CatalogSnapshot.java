@@ -100,7 +100,11 @@ final class CatalogSnapshot {
 
     private List<ViewDefinition> views() {
         if (views == null) {
-            views = new StoredViewDefinitions(execution.namespace(), database()).all();
+            String pin = execution.setting(SettingRegistry.SNAPSHOT);
+            boolean isPinned = pin != null && !pin.isEmpty()
+                    && "on".equals(execution.setting(SettingRegistry.SNAPSHOT_VIEWS));
+            views = new StoredViewDefinitions(execution.namespace(), database(),
+                    isPinned ? execution.views().current().version() : 0).all();
         }
         return views;
     }

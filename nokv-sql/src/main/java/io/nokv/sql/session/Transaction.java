@@ -71,6 +71,7 @@ public final class Transaction {
     /** Sets the receiver of the SQLSTATE and the message of each warning. Without one, a command that would have no effect fails instead. */
     public void sendWarningsTo(BiConsumer<String, String> receiver) {
         warnings = receiver;
+        settings.sendWarningsTo(receiver);
     }
 
     /** Returns the status for ReadyForQuery. Callable from any thread. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class TransactionSettings implements SessionState {
     private volatile Snapshot settings;
     private Snapshot atStart;
     private Consumer<String> notices = _ -> {};
+    private BiConsumer<String, String> warnings = (_, message) -> notices.accept(message);
     /** JDBC's read-only mode. Unlike the setting, no statement can turn it off. */
     private boolean readOnlyConnection;
     /** Whether a query has fixed the modes of the transaction. */
@@ -57,6 +59,17 @@ final class TransactionSettings implements SessionState {
 
     void sendNoticesTo(Consumer<String> receiver) {
         notices = receiver;
+    }
+
+    void sendWarningsTo(BiConsumer<String, String> receiver) {
+        warnings = receiver;
+    }
+
+    @Override
+    public void warn(String message) {
+        if (current().sendsWarnings()) {
+            warnings.accept("01000", message);
+        }
     }
 
     @Override

@@ -18,6 +18,8 @@ public final class SettingRegistry {
             .requireNonNullElse(SettingRegistry.class.getPackage().getImplementationVersion(), "(source tree)");
     /** The setting that pins a session to a snapshot label, a time or a version. */
     public static final String SNAPSHOT = "nokv.snapshot";
+    /** The setting that makes a pinned session use the stored views as they were defined at its version. */
+    public static final String SNAPSHOT_VIEWS = "nokv.snapshot_views";
 
     /** The setting that makes a requested READ COMMITTED read a new version in each statement. */
     public static final String READ_COMMITTED = "nokv.read_committed";
@@ -44,6 +46,7 @@ public final class SettingRegistry {
             // The session
             of(Dialect.SETTING, "nokv", (_, text, _) -> Dialect.parse(text).label()),
             of(SNAPSHOT, "", TEXT),
+            of(SNAPSHOT_VIEWS, "off", BOOLEAN),
             of("application_name", "", TEXT).asReported(),
             of("TimeZone", "UTC", (_, text, _) -> TimeZones.parse(text).name()).asReported(),
             of("DateStyle", "ISO, MDY", (_, text, current) -> SettingRules.dateStyle(text, current)).asReported(),

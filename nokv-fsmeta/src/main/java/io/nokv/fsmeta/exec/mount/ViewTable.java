@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of stored views. They are among the settings of their mount, and are read at the latest version. Thread-safe. */
+/** The rows of stored views. They are among the settings of their mount. Thread-safe. */
 public final class ViewTable implements StoredViews {
     /** Runs a call with the executor's checks and its translation of failures. */
     public interface Gate {
@@ -59,6 +59,16 @@ public final class ViewTable implements StoredViews {
                 : null;
     }
 
+    @Override
+    public @Nullable StoredView find(String mount, String name, long version) {
+        return isValidName(name) ? reading.pass(() -> find(at(mount, version), name)).orElse(null) : null;
+    }
+
+    /** A mount that is younger than the version has no views there. */
+    private NamespaceReads at(String mount, long version) {
+        return new NamespaceReads(runner.viewAt(version), mounts.number(runner.latest(), mount), mount);
+    }
+
     private static boolean isValidName(String name) {
         return !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= StoredView.MAX_NAME_BYTES;
     }
@@ -76,6 +86,11 @@ public final class ViewTable implements StoredViews {
     @Override
     public List<StoredView> list(String mount) {
         return reading.pass(() -> list(mounts.reads(runner.latest(), mount)));
+    }
+
+    @Override
+    public List<StoredView> list(String mount, long version) {
+        return reading.pass(() -> list(at(mount, version)));
     }
 
     /** Returns the views at the version of {@code reads}. */

@@ -1,0 +1,46 @@
+package io.nokv.sql.engine;
+
+import io.nokv.base.system.WaitFree;
+import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.setting.SettingRegistry;
+import java.util.Collection;
+import java.util.List;
+
+/** The choice between the current definitions of stored views and those of the version to which a session is pinned. */
+record SessionViews(SessionContext context) {
+    /** Returns the definitions that the session's statements use. */
+    StoredViewDefinitions definitions() {
+        return context.pin.isSet() && usesPinned()
+                ? pinned()
+                : new StoredViewDefinitions(context.namespace, context.options().mount());
+    }
+
+    private boolean usesPinned() {
+        return context.state().show(SettingRegistry.SNAPSHOT_VIEWS).equals("on");
+    }
+
+    private StoredViewDefinitions pinned() {
+        String mount = context.options().mount();
+        return new StoredViewDefinitions(context.namespace, mount,
+                context.pin.version(context.namespace, mount, context.engine.ports().clock()));
+    }
+
+    /** Sends a warning if a pinned session uses definitions that its version did not have. */
+    void warnOfChanged(Collection<ViewDefinition> used) {
+        if (used.isEmpty() || !context.pin.isSet() || usesPinned()) {
+            return;
+        }
+        StoredViewDefinitions then = pinned();
+        List<String> changed = used.stream().filter(view -> !view.equals(then.find(view.name())))
+                .map(ViewDefinition::name).sorted().toList();
+        if (!changed.isEmpty()) {
+            // An attempt that must not wait can be repeated, and would warn twice.
+            WaitFree.refuse();
+            context.state().warn("view " + String.join(", view ", changed) + (changed.size() == 1 ? " was" : " were")
+                    + " created or replaced after snapshot " + context.state().show(SettingRegistry.SNAPSHOT)
+                    + ", so the result may differ from that of its time; to use the definitions of the snapshot, SET "
+                    + SettingRegistry.SNAPSHOT_VIEWS + " = on");
+        }
+    }
+}
