@@ -86,6 +86,8 @@ public final class DraftModel {
     private long draft;
     private long outside;
     private int counter;
+    /** The origin after the last two merges, by the base version that each has set. */
+    private final Map<Long, TreeImage> mergedOrigins = new TreeMap<>();
 
     // The merge or rollback in flight.
     private long startVersion;
@@ -171,6 +173,42 @@ public final class DraftModel {
             server.namespace.transact(steps(server.namespace, List.copyOf(tree.nodes().values())), null);
             count(inDraft ? "Changes of the draft" : "Changes of the origin");
         });
+    }
+
+    /** Moves, removes or replaces the entry at one path on both sides, each in a random way. Independent changes rarely meet like this. */
+    public void changeBoth(Server server) {
+        unless(RACES, () -> {
+            NamespaceReads now = server.at(server.runner.readVersion());
+            List<TreeImage> sides = List.of(TreeImage.read(now, draft), TreeImage.read(now, origin));
+            List<String> shared = sides.getFirst().nodes().keySet().stream()
+                    .filter(path -> !path.isEmpty() && sides.getLast().get(path) != null).toList();
+            if (!shared.isEmpty()) {
+                String path = any(shared);
+                boolean removesParent = path.lastIndexOf('/') > 0 && random.applyAsInt(3) == 0;
+                sides.forEach(
+                        side -> server.namespace.transact(vacate(server.namespace, side, path, removesParent), null));
+                count("Changes of both sides");
+            }
+        });
+    }
+
+    private List<Mutation> vacate(Namespace namespace, TreeImage side, String path, boolean removesParent) {
+        Node node = side.get(path);
+        FileName name = FileName.of("n" + random.applyAsInt(6));
+        List<Mutation> steps = new ArrayList<>();
+        steps.add(random.applyAsInt(2) == 0
+                ? new Mutation.RemoveSubtree(MOUNT, node.parent(), node.name())
+                : new Mutation.Rename(MOUNT, node.parent(), node.name(), MOUNT, side.inode(""), name,
+                        Mutation.RenameMode.REPLACE));
+        if (removesParent) {
+            Node parent = side.get(path.substring(0, path.lastIndexOf('/')));
+            steps.add(new Mutation.RemoveSubtree(MOUNT, parent.parent(), parent.name()));
+        } else if (node.isDirectory() && random.applyAsInt(3) > 0) {
+            steps.add(new Mutation.Create(MOUNT, node.parent(), node.name(), NewInode.directory(0755)));
+            steps.add(new Mutation.Create(MOUNT, Mutation.resultOf(1), name, NewInode.file(0644)));
+            steps.add(write(namespace, Mutation.resultOf(2)));
+        }
+        return steps;
     }
 
     /** Runs a step that may fail for one of these reasons. */
@@ -291,9 +329,10 @@ public final class DraftModel {
                 .baseVersion();
         boolean hasCommitted = base != baseVersion;
         long before = hasCommitted ? committed - 1 : now;
+        TreeImage originAtBase = TreeImage.read(server.at(baseVersion), origin);
         MergeOracle oracle = new MergeOracle(TreeImage.read(server.at(baseVersion), draft),
                 TreeImage.read(server.at(options.version()), draft), TreeImage.read(server.at(before), origin),
-                TreeImage.read(server.at(baseVersion), origin));
+                originAtBase, mergedOrigins.getOrDefault(baseVersion, originAtBase));
         MergeResult result = merged;
         if (hasCommitted) {
             checkCommitted(server, oracle, committed);
@@ -318,6 +357,14 @@ public final class DraftModel {
                         .orElseGet(() -> oracle.checkResult(after, conflicts, options.winner()))
                 : oracle.checkDecided(after, options.winner());
         rule(problem == null, "the result of a merge", () -> problem + oracle + "\nresult:" + after);
+        if (options.winner() == Winner.NONE
+                || (hasResult && (conflicts.isEmpty() || options.winner() == Winner.ORIGIN))) {
+            String lost = oracle.checkIdentities(after, conflicts);
+            rule(lost == null, "the result of a merge",
+                    () -> lost + " with " + conflicts + oracle + "\nresult:" + after);
+        }
+        mergedOrigins.keySet().retainAll(Set.of(baseVersion));
+        mergedOrigins.put(options.version(), after);
         checkSurroundings(server, committed);
         count(conflicts.isEmpty() ? "Merges" : "Merges won by " + options.winner());
         if (!hasResult) {
@@ -374,17 +421,29 @@ public final class DraftModel {
         TreeImage after = TreeImage.read(server.at(rolledBackAt), origin);
         for (String path : TreeImage.paths(wanted, after)) {
             // A concurrent change of a path that the rollback has not read counts as later than the rollback.
-            boolean isConcurrent = !started.stamp(path).equals(before.stamp(path))
-                    || TreeImage.paths(started, before).stream()
-                            .anyMatch(above -> TreeImage.isAtOrBelow(path, above)
-                                    && started.inode(above) != before.inode(above));
-            rule(Objects.equals(wanted.value(path), after.value(path))
-                    || (isConcurrent && Objects.equals(before.value(path), after.value(path))),
+            boolean isConcurrent = Stream.of(path, pathBefore(path, before, after))
+                    .anyMatch(was -> Objects.equals(before.value(was), after.value(path))
+                            && (!started.stamp(was).equals(before.stamp(was))
+                                    || TreeImage.paths(started, before).stream()
+                                            .anyMatch(above -> TreeImage.isAtOrBelow(was, above)
+                                                    && started.inode(above) != before.inode(above))));
+            rule(Objects.equals(wanted.value(path), after.value(path)) || isConcurrent,
                     "the result of a rollback",
                     () -> path + "\nwanted:" + wanted + "\nbefore:" + before + "\nafter:" + after);
         }
         checkSurroundings(server, rolledBackAt);
         count("Rollbacks");
+    }
+
+    /** Returns what a path was before a rollback, which may have renamed a directory above it. */
+    private static String pathBefore(String path, TreeImage before, TreeImage after) {
+        for (int end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+            String above = path.substring(0, end);
+            if (after.isDirectory(above) && !before.pathsOf(after.inode(above)).isEmpty()) {
+                return before.pathsOf(after.inode(above)).getFirst() + path.substring(end);
+            }
+        }
+        return path;
     }
 
     /** Ends a merge or a rollback. */

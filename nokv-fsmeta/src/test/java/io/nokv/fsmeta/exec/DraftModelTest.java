@@ -32,10 +32,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the {@link DraftModel} on a server, with writers that commit during merges, with kills, and with garbage collection. */
+/**
+ * Runs the {@link DraftModel} on a server, with writers that commit during merges, with kills, and with garbage collection. With
+ * {@code -Dnokv.seconds=N}, it tries further seeds for N seconds.
+ */
 @Tag(Tier.INTEGRATION)
 class DraftModelTest {
-    private static final long SEED = Long.getLong("nokv.seed", 1);
+    private static final long SEED = Long.getLong("nokv.seed",
+            Long.getLong("nokv.seeds", new Random().nextInt(Integer.MAX_VALUE)));
     private static final long MAX_PAUSE_NANOS = 1_000_000;
 
     /** The end of the server's process. */
@@ -131,7 +135,11 @@ class DraftModelTest {
             IntStream.range(0, 40).forEach(_ -> model.change(server, false));
             model.createDraft(server);
             for (int round = 0; round < rounds; round++) {
-                change(6, true);
+                boolean meets = random.nextInt(3) == 0;
+                if (meets) {
+                    model.changeBoth(server);
+                }
+                change(meets ? 2 : 6, true);
                 change(random.nextInt(3), false);
                 if (random.nextInt(3) == 0) {
                     collect();
@@ -193,7 +201,10 @@ class DraftModelTest {
     @Test
     void everyMergeAndRollbackFollowsTheRules() {
         Map<String, Integer> tally = new TreeMap<>();
-        for (long seed = SEED; seed < SEED + Tier.size(2, 60); seed++) {
+        long seconds = Long.getLong("nokv.seconds", 0);
+        long end = System.nanoTime() + seconds * 1_000_000_000;
+        for (long seed = SEED; seed < SEED + (seconds > 0 ? 3 : Tier.size(3, 60))
+                || System.nanoTime() - end < 0; seed++) {
             try (Run run = new Run(seed, UnaryOperator.identity())) {
                 run.run(80).forEach((what, times) -> tally.merge(what, times, Integer::sum));
             }

@@ -1,17 +1,25 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Difference.Kind;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of a three-way merge, stated on whole listings. Each method returns the first rule that is broken, or null. */
-record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage originAtBase) {
+record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage originAtBase,
+        TreeImage originAfterMerge) {
     private static String path(MergeConflict conflict) {
-        return conflict.path().length == 0 ? "" : "/" + new String(conflict.path(), StandardCharsets.UTF_8);
+        return path(conflict.path());
+    }
+
+    private static String path(byte[] relative) {
+        return relative.length == 0 ? "" : "/" + new String(relative, StandardCharsets.UTF_8);
     }
 
     private boolean isChanged(TreeImage side, String path) {
@@ -36,19 +44,61 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
                 && !areEquivalentFiles;
     }
 
+    /** Returns whether one side has replaced a directory, and the other has changed it differently. */
+    private boolean isOverwritten(String path) {
+        boolean isNewInOrigin = originAfterMerge.pathsOf(origin.inode(path)).isEmpty()
+                && originAtBase.pathsOf(origin.inode(path)).isEmpty();
+        return base.isDirectory(path) && draft.isDirectory(path) && origin.isDirectory(path)
+                && (draft.inode(path) != base.inode(path) || isNewInOrigin) && isChangedBelow(draft, path)
+                && isChangedBelow(origin, path) && TreeImage.paths(draft, origin).stream().anyMatch(
+                        at -> TreeImage.isAtOrBelow(at, path)
+                                && !Objects.equals(draft.timeless(at), origin.timeless(at)));
+    }
+
+    private boolean isOfReplacement(MergeConflict conflict) {
+        return base.isDirectory(path(conflict))
+                && (conflict.draft() == Kind.CREATED || conflict.origin() == Kind.CREATED);
+    }
+
+    /** Returns whether a side has none of the files that the base has directly in a directory. */
+    private boolean isEmptied(TreeImage side, String directory) {
+        return base.nodes().keySet().stream()
+                .noneMatch(path -> base.get(path).parent() == base.inode(directory) && !isChanged(side, path));
+    }
+
+    /** Returns whether the origin has the base's entry of one path at another path. */
+    private boolean isMovedInOrigin(String from, String to) {
+        return origin.get(to) != null
+                && (origin.inode(to) == originAtBase.inode(from) || origin.inode(to) == originAfterMerge.inode(from)
+                        || (!base.isDirectory(from) && base.get(from).blobs().equals(origin.get(to).blobs())));
+    }
+
     private boolean mayConflict(MergeConflict conflict) {
         String path = path(conflict);
+        if (isOfReplacement(conflict)) {
+            return isOverwritten(path) || (isEmptied(draft, path) && isEmptied(origin, path));
+        } else if (conflict.pathInOrigin() != null && !path(conflict.pathInOrigin()).equals(path)) {
+            return draft.inode(path) != base.inode(path) && isMovedInOrigin(path, path(conflict.pathInOrigin()));
+        }
         return isChangedBelow(draft, path) && isChangedBelow(origin, path)
                 && (conflict.origin() != Kind.RENAMED || origin.inode(path) != originAtBase.inode(path))
                 && (conflict.draft() == Kind.RENAMED || !draft.values(path).equals(origin.values(path)))
                 && (conflict.draft() == Kind.RENAMED || conflict.origin() == Kind.RENAMED || mustConflict(path));
     }
 
+    private static boolean isOfMove(MergeConflict conflict) {
+        return conflict.draft() == Kind.REMOVED || conflict.origin() == Kind.REMOVED;
+    }
+
     /** Returns whether a conflict decides a path. That of two directories' attributes does not include their entries. */
     private boolean decides(MergeConflict conflict, String path) {
         String top = path(conflict);
+        if (!base.isDirectory(top) && draft.isDirectory(top) && origin.isDirectory(top) && isOfMove(conflict)) {
+            // Both sides have put a directory in place of the moved file, and those two are merged as usual.
+            return false;
+        }
         boolean isOfAttributes = draft.isDirectory(top) && origin.isDirectory(top) && conflict.draft() != Kind.RENAMED
-                && conflict.origin() != Kind.RENAMED;
+                && conflict.origin() != Kind.RENAMED && !isOfReplacement(conflict);
         return isOfAttributes ? path.equals(top) : TreeImage.isAtOrBelow(path, top);
     }
 
@@ -60,7 +110,8 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
             }
         }
         return TreeImage.paths(base, draft, origin).stream()
-                .filter(path -> mustConflict(path) && conflicts.stream().noneMatch(one -> decides(one, path)))
+                .filter(path -> (mustConflict(path) || isOverwritten(path))
+                        && conflicts.stream().noneMatch(one -> decides(one, path)))
                 .map(path -> "the conflict at " + path + " is missing from " + conflicts).findFirst().orElse(null);
     }
 
@@ -69,13 +120,47 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
         for (String path : TreeImage.paths(base, draft, origin, result)) {
             boolean fromDraft = conflicts.stream().anyMatch(one -> decides(one, path))
                     ? winner == Winner.DRAFT
-                    : isChanged(draft, path);
+                    : isChanged(draft, path) || (winner == Winner.DRAFT && conflicts.stream().anyMatch(
+                            one -> one.pathInOrigin() != null
+                                    && TreeImage.isAtOrBelow(path, path(one.pathInOrigin()))));
             if (!Objects.equals(result.value(path), (fromDraft ? draft : origin).value(path))) {
                 return path + " is not as in the " + (fromDraft ? "draft" : "origin") + ", with " + conflicts;
             }
             long inode = conflicts.isEmpty() ? keptInode(path) : 0;
             if (inode != 0 && result.inode(path) != inode) {
                 return path + " has not kept inode " + inode;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Checks that a merge without conflicts has put no file in two places and has lost no deletion, and that one with conflicts reports each file
+     * that both sides have moved. Every write has a new blob, so a blob identifies a file in all trees, and an inode identifies it across writes.
+     */
+    @Nullable
+    String checkIdentities(TreeImage result, List<MergeConflict> conflicts) {
+        for (String path : base.nodes().keySet()) {
+            List<BlobId> blobs = base.get(path).blobs();
+            List<String> atBase = originAtBase.pathsOf(blobs);
+            List<String> inDraft = draft.pathsOf(base.inode(path));
+            List<String> inOrigin = origin.pathsOf(blobs).isEmpty() && atBase.contains(path)
+                    ? origin.pathsOf(originAtBase.inode(path))
+                    : origin.pathsOf(blobs);
+            List<List<String>> names = List.of(base.pathsOf(blobs), atBase, originAfterMerge.pathsOf(blobs), inDraft,
+                    inOrigin);
+            if (blobs.isEmpty() || names.stream().anyMatch(paths -> paths.size() > 1)) {
+                continue;
+            }
+            Set<String> found = new TreeSet<>();
+            inDraft.forEach(at -> found.addAll(result.pathsOf(draft.get(at).blobs())));
+            inOrigin.forEach(at -> found.addAll(result.pathsOf(origin.get(at).blobs())));
+            boolean isReported = conflicts.stream()
+                    .anyMatch(one -> one.isDuplicated() && TreeImage.isAtOrBelow(path, path(one)));
+            if (found.size() > 1 && (conflicts.isEmpty() || !(found.contains(path) || isReported))) {
+                return "the file " + path + " has ended up at " + found;
+            } else if (conflicts.isEmpty() && (inDraft.isEmpty() || inOrigin.isEmpty()) && !found.isEmpty()) {
+                return "the deletion of " + path + " is lost: it is at " + found;
             }
         }
         return null;
@@ -110,6 +195,7 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
 
     @Override
     public String toString() {
-        return "\nbase:" + base + "\ndraft:" + draft + "\norigin:" + origin;
+        return "\nbase:" + base + "\ndraft:" + draft + "\norigin:" + origin + "\norigin at the base:" + originAtBase
+                + "\norigin after the last merge:" + originAfterMerge;
     }
 }

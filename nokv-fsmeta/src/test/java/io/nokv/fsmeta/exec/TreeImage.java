@@ -98,6 +98,10 @@ record TreeImage(NavigableMap<String, TreeImage.Node> nodes) {
         return nodes.keySet().stream().filter(path -> inode(path) == inode).toList();
     }
 
+    List<String> pathsOf(List<BlobId> blobs) {
+        return nodes.keySet().stream().filter(path -> nodes.get(path).blobs.equals(blobs)).toList();
+    }
+
     /** Returns the inode of a path with the version of its last change. */
     String stamp(String path) {
         return nodes.containsKey(path) ? inode(path) + "@" + nodes.get(path).attributes.version() : "";

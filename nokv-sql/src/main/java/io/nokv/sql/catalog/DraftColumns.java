@@ -67,7 +67,12 @@ public final class DraftColumns {
             text("in_origin", 8, "CREATED, REMOVED, RENAMED or CHANGED", (_, s) -> ((MergeConflict) s).origin().name()),
             text("changed_path", EntryColumns.PATH_LENGTH,
                     "First changed path below a removed or renamed directory; otherwise relative_path",
-                    (_, s) -> NameEscapes.escape(((MergeConflict) s).changedPath())));
+                    (_, s) -> NameEscapes.escape(((MergeConflict) s).changedPath())),
+            text("path_in_draft", EntryColumns.PATH_LENGTH, "Path to which the draft has moved the entry",
+                    (_, s) -> escaped(((MergeConflict) s).pathInDraft())).asNullable().asSystem(),
+            text("path_in_origin", EntryColumns.PATH_LENGTH,
+                    "Path in the origin of an entry that the draft has moved or removed",
+                    (_, s) -> escaped(((MergeConflict) s).pathInOrigin())).asNullable().asSystem());
 
     static final List<TableColumn> MERGE = List.of(
             bigint("changes", "Number of entries created, changed, renamed or removed",
@@ -85,6 +90,10 @@ public final class DraftColumns {
                     (_, s) -> ((RollbackResult) s).commitVersion()));
 
     private DraftColumns() {}
+
+    private static @Nullable String escaped(byte @Nullable [] path) {
+        return path == null ? null : NameEscapes.escape(path);
+    }
 
     private static DraftRow draft(Object row) {
         return row instanceof ListedDraft listed ? listed.row : (DraftRow) row;

@@ -11,6 +11,7 @@ import io.nokv.proto.fsmeta.v1.DraftConflict;
 import io.nokv.proto.fsmeta.v1.DraftDetails;
 import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
 import io.nokv.proto.fsmeta.v1.TreeVersion;
+import java.util.Optional;
 
 /** The conversions between drafts, merges and their messages. */
 public final class WireDrafts {
@@ -36,14 +37,20 @@ public final class WireDrafts {
     }
 
     public static DraftConflict conflict(MergeConflict conflict) {
-        return DraftConflict.newBuilder().setPath(WireValues.wrap(conflict.path()))
+        DraftConflict.Builder message = DraftConflict.newBuilder().setPath(WireValues.wrap(conflict.path()))
                 .setDraft(WireDifferences.kind(conflict.draft())).setOrigin(WireDifferences.kind(conflict.origin()))
-                .setChangedPath(WireValues.wrap(conflict.changedPath())).build();
+                .setChangedPath(WireValues.wrap(conflict.changedPath())).setDuplicated(conflict.isDuplicated());
+        Optional.ofNullable(conflict.pathInDraft()).map(WireValues::wrap).ifPresent(message::setPathInDraft);
+        Optional.ofNullable(conflict.pathInOrigin()).map(WireValues::wrap).ifPresent(message::setPathInOrigin);
+        return message.build();
     }
 
     public static MergeConflict conflict(DraftConflict conflict) {
         return new MergeConflict(conflict.getPath().toByteArray(), WireDifferences.kind(conflict.getDraft()),
-                WireDifferences.kind(conflict.getOrigin()), conflict.getChangedPath().toByteArray());
+                WireDifferences.kind(conflict.getOrigin()), conflict.getChangedPath().toByteArray())
+                .withPlaces(conflict.getPathInDraft().isEmpty() ? null : conflict.getPathInDraft().toByteArray(),
+                        conflict.getPathInOrigin().isEmpty() ? null : conflict.getPathInOrigin().toByteArray(),
+                        conflict.getDuplicated());
     }
 
     public static MergeDraftRequest request(String mount, long draft, MergeOptions options) {

@@ -121,7 +121,7 @@ final class ChangedEntries {
         }
     }
 
-    private static List<Place> without(List<Place> places, List<Place> others) {
+    static List<Place> without(List<Place> places, List<Place> others) {
         Set<EntryKey> keys = others.stream().map(Place::key).collect(Collectors.toSet());
         return places.stream().filter(place -> !keys.contains(place.key())).toList();
     }

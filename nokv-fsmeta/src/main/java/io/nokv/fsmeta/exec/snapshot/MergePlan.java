@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three-way comparison of a merge. It visits the paths at which the source differs from the base, and compares the target with the base there. It
- * never reads the rest of the target. A rollback is a merge whose base is its target, and so has no conflicts. Not thread-safe.
+ * The three-way comparison of a merge. It visits the paths at which the source differs from the base, and compares the target with the base there. Where
+ * both have changed a path, {@link MoveConflicts} checks where its entries went. A rollback is a merge whose base is its target, and so has no conflicts. Not thread-safe.
  */
 final class MergePlan {
     private static final int EDIT_BYTES = 640;
@@ -32,28 +32,52 @@ final class MergePlan {
     /** The base and the source at a path, and the target there. */
     private record Triple(Pair pair, long parent, @Nullable TreeNode target) {}
 
-    private record Level(EntryPairs entries, TreeNode target, Deque<Triple> page) {}
+    /** A directory that the source and the target both have. */
+    private final class Level {
+        final Triple at;
+        final TreeNode target;
+        final EntryPairs entries;
+        final Deque<Triple> page = new ArrayDeque<>();
+        /** Whether it is in a replaced directory that is known to have no conflict. */
+        final boolean isSettled;
+        /** The sizes of the plan's lists before the directory was entered. */
+        final List<Integer> marks = results().stream().map(List::size).toList();
+        /** Whether both sides have removed one of its files. */
+        boolean hasCommonRemoval;
+        boolean hasNewName;
+
+        Level(Triple at, TreeNode target, boolean isSettled) {
+            this.at = at;
+            this.target = target;
+            this.entries = new EntryPairs(at.pair, changed);
+            this.isSettled = isSettled;
+        }
+    }
 
     final List<Edit> edits = new ArrayList<>();
     final List<MergeConflict> conflicts = new ArrayList<>();
+    /** The paths of the conflicts that include everything below them. */
+    final List<byte[]> deepConflicts = new ArrayList<>();
+    /** The entries of the base that both sides have changed. */
+    private final List<Pair> contested = new ArrayList<>();
     private final ChangedEntries changed;
     private final Winner winner;
-    private final BiPredicate<TreePath, TreeNode> isRenamedInTarget;
+    private final @Nullable OriginHistory history;
     private final LongConsumer memory;
     private final @Nullable TreeNode targetTop;
     private final Deque<Level> levels = new ArrayDeque<>();
 
     /**
      * @param changed between the base and the source
-     * @param isRenamedInTarget tests whether a directory of the target is at its path because of a rename since the base
+     * @param history of the target; null for a rollback
      * @param memory receives the further bytes that are held, often 0
      */
     MergePlan(ChangedEntries changed, @Nullable TreeNode target, Winner winner,
-            BiPredicate<TreePath, TreeNode> isRenamedInTarget, LongConsumer memory) {
+            @Nullable OriginHistory history, LongConsumer memory) {
         this.changed = changed;
         this.targetTop = target;
         this.winner = winner;
-        this.isRenamedInTarget = isRenamedInTarget;
+        this.history = history;
         this.memory = memory;
     }
 
@@ -67,12 +91,58 @@ final class MergePlan {
             Level level = levels.element();
             memory.accept(0);
             if (!level.page.isEmpty()) {
-                visit(level.page.remove());
+                Triple at = level.page.remove();
+                TreeNode base = at.pair.before();
+                level.hasCommonRemoval |= at.target == null && at.pair.after() == null && !TreeNode.isDirectory(base)
+                        && changed.moveOf(base) == null;
+                level.hasNewName |= at.target == null && base == null;
+                visit(at);
             } else if (!fill(level)) {
-                levels.pop();
+                leave(levels.pop());
             }
         }
+        if (history != null && targetTop != null && !contested.isEmpty()) {
+            MoveConflicts moves = new MoveConflicts(this, Objects.requireNonNull(top.after()), targetTop, memory);
+            new MoveTracer(top, targetTop, changed, history, memory, moves::add).run(contested);
+            moves.finish(winner);
+        }
         return this;
+    }
+
+    private List<List<?>> results() {
+        return List.of(edits, conflicts, deepConflicts, contested);
+    }
+
+    /** Replaces the results for a directory by one conflict, if each side has emptied it and has filled it with names of its own. */
+    private void leave(Level level) {
+        Triple at = level.at;
+        if (level.hasCommonRemoval && level.hasNewName
+                && !anyEntry(at, at.pair.before(), at.pair.after(), MergePlan::survives)
+                && !anyEntry(at, at.pair.before(), at.target, MergePlan::survives)
+                && anyEntry(at, at.pair.after(), at.target, pair -> pair.before() == null)) {
+            for (int i = 0; i < level.marks.size(); i++) {
+                List<?> list = results().get(i);
+                list.subList(level.marks.get(i), list.size()).clear();
+            }
+            contest(at);
+            conflict(at, Kind.CREATED, Kind.CREATED, at.pair.path(), true);
+        }
+    }
+
+    private static boolean survives(Pair pair) {
+        TreeNode was = pair.before();
+        return was != null && FileIdentity.match(was, pair.after());
+    }
+
+    private boolean anyEntry(Triple at, @Nullable TreeNode a, @Nullable TreeNode b, Predicate<Pair> test) {
+        EntryPairs entries = new EntryPairs(new Pair(at.pair.path(), at.pair.name(), a, b), ChangedEntries.UNKNOWN);
+        for (List<Pair> page = entries.nextPage(); !page.isEmpty(); page = entries.nextPage()) {
+            memory.accept(0);
+            if (page.stream().anyMatch(test)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns false at the end of the directory. */
@@ -99,11 +169,52 @@ final class MergePlan {
         if (source == null || target == null || !TreeNode.isDirectory(source) || !TreeNode.isDirectory(target)
                 || renamedInSource) {
             mergeWhole(at, renamedInSource ? Kind.RENAMED : kind(base, source), kind(base, target));
-        } else if (TreeNode.isDirectory(base) && isRenamedInTarget.test(at.pair.path(), target)) {
+        } else if (TreeNode.isDirectory(base) && history != null && history.isRenamed(at.pair.path(), target)) {
             mergeWhole(at, Kind.CHANGED, Kind.RENAMED);
         } else {
-            mergeAttributes(at, target);
-            levels.push(new Level(new EntryPairs(at.pair, changed), target, new ArrayDeque<>()));
+            mergeDirectory(at, source, target);
+        }
+    }
+
+    /** Merges a directory entry by entry, unless one side has replaced it and the other has changed it. */
+    private void mergeDirectory(Triple at, TreeNode source, TreeNode target) {
+        TreeNode base = at.pair.before();
+        boolean isSettled = !levels.isEmpty() && levels.element().isSettled;
+        if (base != null && !TreeNode.isDirectory(base)) {
+            contest(at);
+        } else if (base != null && history != null && !isSettled) {
+            Kind inSource = base.inode() != source.inode() ? Kind.CREATED : Kind.CHANGED;
+            Kind inTarget = history.isNew(target) ? Kind.CREATED : Kind.CHANGED;
+            isSettled = inSource == Kind.CREATED || inTarget == Kind.CREATED;
+            TreePath ofSource = isSettled ? firstDifference(at, base, source, changed) : null;
+            TreePath ofTarget = ofSource == null ? null : firstDifference(at, base, target, ChangedEntries.UNKNOWN);
+            if (ofSource != null && ofTarget != null && !areEquivalent(at)) {
+                contest(at);
+                conflict(at, inSource, inTarget, inSource == Kind.CHANGED ? ofSource : ofTarget, true);
+                return;
+            }
+        }
+        levels.push(new Level(at, target, isSettled));
+        mergeAttributes(at, target);
+    }
+
+    /** Returns whether the source and the target have the same tree at a path, except for the times at which its files were written. */
+    private boolean areEquivalent(Triple at) {
+        PathComparison differences = new PathComparison(
+                new Pair(at.pair.path(), at.pair.name(), at.pair.after(), at.target),
+                ChangedEntries.UNKNOWN, () -> memory.accept(0));
+        for (Pair pair = differences.next(); pair != null; pair = differences.next()) {
+            if (pair.before() == null || pair.after() == null || !pair.before().isEquivalentTo(pair.after())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void contest(Triple at) {
+        if (at.pair.before() != null) {
+            memory.accept(EDIT_BYTES);
+            contested.add(at.pair);
         }
     }
 
@@ -146,23 +257,19 @@ final class MergePlan {
         TreePath ofTarget = firstDifference(at, base, target, ChangedEntries.UNKNOWN);
         if (ofTarget == null) {
             edit(at, true);
-        } else if (firstDifference(at, source, target, ChangedEntries.UNKNOWN) == null) {
-            if (source == null && isRenameOfRemoved(base)) {
-                conflict(at, Kind.RENAMED, Kind.REMOVED, at.pair.path(), true);
-            }
-        } else if (source != null && target != null && source.isEquivalentTo(target)) {
+            return;
+        }
+        contest(at);
+        if (firstDifference(at, source, target, ChangedEntries.UNKNOWN) == null) {
+            return;
+        }
+        if (source != null && target != null && source.isEquivalentTo(target)) {
             // The target takes the source's mtime, so that it equals the next base.
             edit(at, true);
         } else {
             boolean keptInSource = TreeNode.isDirectory(source) && inSource == Kind.CHANGED;
             conflict(at, inSource, inTarget, keptInSource ? ofSource : ofTarget, true);
         }
-    }
-
-    /** Returns whether the source has renamed an entry that the target has neither under the old name nor under the new one. */
-    private boolean isRenameOfRemoved(@Nullable TreeNode base) {
-        ChangedEntries.Rename move = changed.moveOf(base);
-        return move != null && Objects.requireNonNull(targetTop).resolve(move.to().path()) == null;
     }
 
     private @Nullable TreePath firstDifference(Triple at, @Nullable TreeNode a, @Nullable TreeNode b,
@@ -183,6 +290,9 @@ final class MergePlan {
         byte[] below = changedPath.bytes();
         memory.accept((long) EDIT_BYTES + path.length + below.length);
         conflicts.add(new MergeConflict(path, inSource, inTarget, below));
+        if (isDeep) {
+            deepConflicts.add(path);
+        }
         if (winner == Winner.DRAFT) {
             edit(at, isDeep);
         }

@@ -193,9 +193,11 @@ public final class TreeMerges {
             if (options.requiresUnchangedOrigin()) {
                 requireUnchanged(base, target, work);
             }
-            MergePlan plan = new MergePlan(changed, target, options.winner(),
-                    (path, directory) -> isRenamed(path, directory, then, row), work)
-                    .compute(new Pair(TreePath.TOP, target.entry().name(), base, source), target.entry().parent());
+            MergePlan plan;
+            try (OriginHistory history = new OriginHistory(runner, then, now, row)) {
+                plan = new MergePlan(changed, target, options.winner(), history, work)
+                        .compute(new Pair(TreePath.TOP, target.entry().name(), base, source), target.entry().parent());
+            }
             if (changes == null || (options.winner() == Winner.NONE && !plan.conflicts.isEmpty())) {
                 return new MergeResult(false, reviewed, 0, 0, plan.conflicts);
             }
@@ -232,25 +234,6 @@ public final class TreeMerges {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot merge draft " + draft.inode()
                     + " while it and its origin are inside one another; move one of them out");
         }
-    }
-
-    /**
-     * Returns whether a directory of the origin came to its path by a rename since the last merge, or replaces one that was renamed. The base version
-     * shows the origin too, but without the renames of the last merge. The version of the directory's row rules those out.
-     */
-    private static boolean isRenamed(TreePath path, TreeNode directory, NamespaceReads then, DraftTable.Row draft) {
-        long origin = draft.info().origin();
-        NamespaceReads now = directory.reader().reads();
-        if (directory.inode() == origin || now.inode(directory.inode()).version() <= draft.writtenAt()
-                || then.directory(origin) == null) {
-            return false;
-        }
-        TreeNode.Reader reader = new TreeNode.Reader(then);
-        if (then.directory(directory.inode()) != null && isAtOrBelow(then, directory.inode(), origin)) {
-            return !reader.inode(directory.inode()).key().equals(directory.key());
-        }
-        TreeNode was = reader.inode(origin).resolve(path.bytes());
-        return was != null && now.directory(was.inode()) != null && isAtOrBelow(now, was.inode(), origin);
     }
 
     /** Implements {@link Namespace#rollback(String, long, long, long, FileName, LongConsumer)}. */
@@ -291,7 +274,7 @@ public final class TreeMerges {
                 : ChangedEntries.between(target, source, runner, work);
         // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
         List<MergePlan.Edit> edits = changed.hasAtMost(MAX_PLANNED_ROLLBACK_NAMES)
-                ? new MergePlan(changed, target, Winner.DRAFT, (_, _) -> false, work).compute(tops, directory).edits
+                ? new MergePlan(changed, target, Winner.DRAFT, null, work).compute(tops, directory).edits
                 : List.of(new MergePlan.Edit(directory, tops, true));
         checkPath(changes, now, directory);
         return write(changes, tops, edits, changed, changed, work);

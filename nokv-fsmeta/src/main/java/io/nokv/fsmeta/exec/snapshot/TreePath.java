@@ -19,6 +19,11 @@ final class TreePath {
         this.name = name;
     }
 
+    /** Returns the path that has these {@link #bytes}, which are not empty. */
+    static TreePath of(byte[] path) {
+        return new TreePath(TOP, path);
+    }
+
     TreePath child(FileName entry) {
         return new TreePath(this, entry.bytes());
     }

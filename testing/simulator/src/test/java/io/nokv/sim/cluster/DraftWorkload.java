@@ -98,6 +98,9 @@ final class DraftWorkload implements Workload {
     private void round() {
         cluster.pause(random.around(300 * MILLI));
         insist(model::checkBlobs);
+        if (random.chance(0.3)) {
+            insist(model::changeBoth);
+        }
         insist(model::review);
         insist(server -> model.merge(server, _ -> {}));
         insist(model::checkMerge);
