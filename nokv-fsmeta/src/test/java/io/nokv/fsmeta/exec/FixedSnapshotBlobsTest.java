@@ -253,4 +253,22 @@ class FixedSnapshotBlobsTest {
             assertTrue(costs.get(2) <= 2 * costs.get(1) && costs.get(2) < 100, costs::toString);
         }
     }
+
+    @Test
+    void theTargetOfASymlinkStaysReadableWhileItsBlobsExist() {
+        try (ContentFixture t = new ContentFixture()) {
+            long raw = t.fs.mkdir(ROOT, "raw");
+            long train = t.fs.mkdir(ROOT, "train");
+            long target = t.file(raw, "a", t.upload());
+            t.fs.symlink(train, "a", "../raw/a");
+            t.file(ROOT, "unrelated", t.upload());
+            long v1 = fix(t, train, "v1");
+            t.fs.unlink(ROOT, "unrelated");
+            assertEquals(1, t.expire().size());
+            assertEquals(t.read(target), t.read(target, v1));
+            t.fs.unlink(raw, "a");
+            assertEquals(1, t.expire().size());
+            assertEquals(Reason.VERSION_TOO_OLD, refusal(() -> t.read(target, v1)));
+        }
+    }
 }

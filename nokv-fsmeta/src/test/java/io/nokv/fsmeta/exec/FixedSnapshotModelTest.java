@@ -42,7 +42,7 @@ class FixedSnapshotModelTest {
     private record Fixed(long root, long version, Set<BlobId> blobs) {}
 
     private static LongStream seeds() {
-        long first = Long.getLong("nokv.seed", 1);
+        long first = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", new Random().nextInt(Integer.MAX_VALUE)));
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", 0));
         return LongStream.iterate(first, seed -> seed < first + Tier.size(6, 100) || System.nanoTime() < end,
                 seed -> seed + 1);

@@ -18,7 +18,7 @@ import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.ContentKeys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of contents for clients. They check the permissions of the call's identity, and that the blobs of the version are still kept. */
@@ -30,7 +30,7 @@ public final class ContentReads {
     private final NamespaceReads reads;
     private final @Nullable Horizons horizons;
     /** Null until an extent is read. */
-    private @Nullable LongConsumer requireKept;
+    private @Nullable ObjLongConsumer<List<Extent>> requireKept;
 
     /** @param horizons null if {@code reads} shows the latest version */
     public ContentReads(NamespaceReads reads, @Nullable Horizons horizons) {
@@ -96,9 +96,9 @@ public final class ContentReads {
         List<Extent> extents = stored.extents(from, to, limit + 1);
         if (horizons != null && !extents.isEmpty()) {
             if (requireKept == null) {
-                requireKept = horizons.checkOfInodes(reads);
+                requireKept = horizons.checkOfReads(reads);
             }
-            requireKept.accept(stored.inode());
+            requireKept.accept(extents, stored.inode());
         }
         boolean more = extents.size() > limit;
         return new ContentPage(stored.record().toContent(size, more ? extents.subList(0, limit) : extents),

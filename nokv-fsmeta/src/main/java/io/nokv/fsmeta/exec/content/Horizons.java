@@ -2,6 +2,8 @@ package io.nokv.fsmeta.exec.content;
 
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -24,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,16 +112,33 @@ public final class Horizons {
 
     /** Throws VERSION_TOO_OLD if blobs of a file, or of the files below a directory, may have been released at the version that {@code reads} shows. */
     public void requireKept(NamespaceReads reads, long inode) {
-        checkOfInodes(reads).accept(inode);
-    }
-
-    /** Returns {@link #requireKept(NamespaceReads, long)} for many inodes. It reads the horizon once. */
-    LongConsumer checkOfInodes(NamespaceReads reads) {
         HorizonRecord record = find(runner.latest(), reads.mount).orElse(HorizonRecord.FIRST);
         long version = reads.view.version();
-        return record.keeps(version)
-                ? _ -> {}
-                : inode -> requireInTree(record, record.trees().get(version), reads, version, inode);
+        if (!record.keeps(version)) {
+            requireInTree(record, record.trees().get(version), reads, version, inode);
+        }
+    }
+
+    /**
+     * Returns the check of the extents that a client reads from an inode. It reads the horizon once. A file outside a pinned tree passes while its
+     * blobs have not been released, because a symlink of the tree may lead to it.
+     */
+    ObjLongConsumer<List<Extent>> checkOfReads(NamespaceReads reads) {
+        View latest = runner.latest();
+        HorizonRecord record = find(latest, reads.mount).orElse(HorizonRecord.FIRST);
+        long version = reads.view.version();
+        Long root = record.trees().get(version);
+        return record.keeps(version) ? (_, _) -> {} : (extents, inode) -> {
+            if (root == null || !(tree(reads.mount, reads.mountName, version, root).contains(inode)
+                    || exist(latest, reads.mount, extents))) {
+                requireInTree(record, root, reads, version, inode);
+            }
+        };
+    }
+
+    private static boolean exist(View latest, long mount, List<Extent> extents) {
+        List<BlobId> blobs = extents.stream().map(Extent::blob).distinct().toList();
+        return BlobReferences.read(latest, mount, blobs).size() == blobs.size();
     }
 
     /** Throws VERSION_TOO_OLD unless the blobs of the version that {@code reads} shows are kept for the whole mount or for a tree. */
