@@ -6,8 +6,10 @@ import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -15,12 +17,16 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +81,12 @@ public final class BlobCheck {
     private final Set<Extent> intact = new LinkedHashSet<>();
     /** Whether one snapshot is checked, with its locations. */
     private boolean checksLocations;
+    /** Null unless the symlinks of a fixed snapshot are followed. */
+    private @Nullable OutsideLinks links;
+    private BiConsumer<byte[], String> outside = (path, detail) -> {};
+    /** The directories outside the snapshot that symlinks lead to, and those of them that have yet to be checked. */
+    private final Set<Long> linkedDirectories = new HashSet<>();
+    private final Deque<TreePage.Item> pending = new ArrayDeque<>();
     private long files;
     private long locations;
     private long unverifiedFiles;
@@ -122,6 +134,19 @@ public final class BlobCheck {
         return new Summary(files, unverifiedFiles, 0, 0);
     }
 
+    /**
+     * Works like {@link #runWithLocations(Tree)}. For a fixed snapshot, it also checks the targets of the symlinks that leave its directory.
+     *
+     * @param leaving receives the path and a description of each such symlink
+     */
+    public Summary runWithLinks(Tree tree, BiConsumer<byte[], String> leaving) throws IOException {
+        if (tree.snapshot != null && tree.snapshot.isFixed()) {
+            links = new OutsideLinks(namespace, tree.snapshot);
+            outside = leaving;
+        }
+        return runWithLocations(tree);
+    }
+
     /** Returns the number of files with a location. Only {@link #runWithLocations} checks them. */
     public long locations() {
         return locations;
@@ -141,26 +166,82 @@ public final class BlobCheck {
     }
 
     private void check(Tree tree) throws IOException {
+        checkDirectory(tree, tree.root, new byte[0]);
+        while (!pending.isEmpty()) {
+            checkTarget(tree, pending.remove());
+        }
+    }
+
+    /** @param link the path of the symlink that leads to the directory, or empty for the tree itself */
+    private void checkDirectory(Tree tree, long directory, byte[] link) throws IOException {
         for (byte[] next = new byte[0]; next != null;) {
-            TreePage page = namespace.listSubtree(mount, tree.root, TreeRange.ALL.from(next), List.of(), PAGE,
+            TreePage page = namespace.listSubtree(mount, directory, TreeRange.ALL.from(next), List.of(), PAGE,
                     tree.version());
-            List<TreePage.Item> items = page.items().stream()
-                    .filter(item -> item.entry().attributes().type() == FileType.FILE).toList();
-            while (!items.isEmpty()) {
-                List<@Nullable ContentPage> pages = namespace.contents().readAll(mount,
-                        items.stream().map(item -> item.entry().inode()).toList(), tree.version());
-                for (int i = 0; i < pages.size(); i++) {
-                    ContentPage content = pages.get(i);
-                    if (content != null) {
-                        checkFile(tree, items.get(i), content);
-                    }
+            List<TreePage.Item> items = page.items().stream().map(item -> link.length == 0
+                    ? item
+                    : item(ByteBuffer.allocate(link.length + 1 + item.key().length).put(link).put((byte) '/')
+                            .put(item.key()).array(), item.entry()))
+                    .toList();
+            checkFiles(tree, items);
+            for (TreePage.Item item : items) {
+                if (links != null && item.entry().attributes().type() == FileType.SYMLINK) {
+                    checkLink(tree, item, links);
                 }
-                if (checksLocations) {
-                    checkOtherKinds(tree, items, pages);
-                }
-                items = items.subList(pages.size(), items.size());
             }
             next = page.next();
+        }
+    }
+
+    private static TreePage.Item item(byte[] path, Entry entry) {
+        return new TreePage.Item(path, entry, List.of());
+    }
+
+    private void checkLink(Tree tree, TreePage.Item link, OutsideLinks snapshot) throws IOException {
+        Entry target = snapshot.target(link.entry());
+        if (target != null && snapshot.isInside(target)) {
+            return;
+        }
+        outside.accept(link.key(), "the symlink leads to " + NameEscapes.escape(link.entry().attributes().target())
+                + (target == null ? ", which is missing or hidden" : ", whose bytes the snapshot does not hold"));
+        if (target != null && !target.attributes().isDirectory()) {
+            checkTarget(tree, item(link.key(), target));
+        } else if (target != null && linkedDirectories.add(target.inode())) {
+            pending.add(item(link.key(), target));
+        }
+    }
+
+    private void checkTarget(Tree tree, TreePage.Item target) throws IOException {
+        try {
+            if (target.entry().attributes().isDirectory()) {
+                checkDirectory(tree, target.entry().inode(), target.key());
+            } else {
+                checkFiles(tree, List.of(target));
+            }
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.VERSION_TOO_OLD && e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            findings.accept(new Finding(e.reason() == Reason.VERSION_TOO_OLD ? Problem.UNREADABLE : Problem.FORBIDDEN,
+                    tree, target.key(), null, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void checkFiles(Tree tree, List<TreePage.Item> entries) throws IOException {
+        List<TreePage.Item> items = entries.stream().filter(item -> item.entry().attributes().type() == FileType.FILE)
+                .toList();
+        while (!items.isEmpty()) {
+            List<@Nullable ContentPage> pages = namespace.contents().readAll(mount,
+                    items.stream().map(item -> item.entry().inode()).toList(), tree.version());
+            for (int i = 0; i < pages.size(); i++) {
+                ContentPage content = pages.get(i);
+                if (content != null) {
+                    checkFile(tree, items.get(i), content);
+                }
+            }
+            if (checksLocations) {
+                checkOtherKinds(tree, items, pages);
+            }
+            items = items.subList(pages.size(), items.size());
         }
     }
 

@@ -5,7 +5,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.ResolvedVersion;
+import io.nokv.fsmeta.api.ResolvedPath;
 import java.time.Duration;
 
 /**
@@ -24,16 +24,16 @@ public record ServedSnapshot(String mount, EntryPath path, String name, long ver
      * @throws NamespaceException SNAPSHOT_NOT_FOUND, NOT_FOUND or NOT_A_DIRECTORY
      */
     public static ServedSnapshot resolve(Namespace namespace, String mount, EntryPath path, String name) {
-        ResolvedVersion resolved = namespace.resolveVersion(mount, name, path);
+        ResolvedPath resolved = namespace.resolvePath(mount, name, path).requireCovered(mount, name);
         if (resolved.snapshot() == null) {
             throw new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
                     "no snapshot of " + path + " has the version " + name + "; list them with nokv snapshot list");
         }
-        Attributes root = namespace.stat(mount, path.forListing(), resolved.version()).entry().attributes();
+        Attributes root = namespace.stat(mount, resolved.path().forListing(), resolved.version()).entry().attributes();
         if (!root.isDirectory()) {
             throw new NamespaceException(Reason.NOT_A_DIRECTORY, path + " is not a directory in snapshot " + name);
         }
-        return new ServedSnapshot(mount, path, name, resolved.version(), root);
+        return new ServedSnapshot(mount, resolved.path(), name, resolved.version(), root);
     }
 
     /**

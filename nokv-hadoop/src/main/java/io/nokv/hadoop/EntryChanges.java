@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -104,7 +105,8 @@ final class EntryChanges {
     /** Returns the type of a path's target, or null if it is missing. */
     private @Nullable FileType typeOf(MountPath path) {
         try {
-            return namespace.stat(path.mount(), path.target(), path.version(namespace)).entry().attributes().type();
+            ResolvedPath resolved = path.resolve(namespace);
+            return namespace.stat(path.mount(), resolved.path(), resolved.version()).entry().attributes().type();
         } catch (NamespaceException e) {
             // A change outside a snapshot's directory fails like one inside it.
             if (isMissing(e) || e.reason() == Reason.SNAPSHOT_NOT_FOUND) {

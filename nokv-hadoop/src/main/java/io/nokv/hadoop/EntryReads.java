@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.ContentSummary;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FsStatus;
@@ -52,11 +54,11 @@ final class EntryReads {
     FileStatus status(MountPath path) {
         return path.isListOfMounts()
                 ? directoryStatus(path.path(), 0)
-                : status(path.path(), stat(path, path.version(namespace)).entry().attributes());
+                : status(path.path(), stat(path, path.resolve(namespace)).entry().attributes());
     }
 
-    private Stat stat(MountPath path, long version) {
-        return namespace.stat(path.mount(), path.target(), version);
+    private Stat stat(MountPath path, ResolvedPath resolved) {
+        return namespace.stat(path.mount(), resolved.path(), resolved.version());
     }
 
     private static FileStatus directoryStatus(Path path, long modifiedMillis) {
@@ -84,17 +86,25 @@ final class EntryReads {
                             .map(mount -> directoryStatus(mounts.of(mount.name()), mount.registeredAtMillis()))
                             .toList());
         }
-        long version = path.version(namespace);
+        ResolvedPath resolved = path.resolve(namespace);
+        if (!resolved.children().isEmpty()) {
+            return RemoteIterators.remoteIteratorFromIterable(children(path, resolved).map(this::status).toList());
+        }
         try {
-            return new Listing(path,
-                    namespace.readDirPlus(path.mount(), path.target(), null, Namespace.MAX_PAGE, version));
+            return new Listing(path.at(resolved),
+                    namespace.readDirPlus(path.mount(), resolved.path(), null, Namespace.MAX_PAGE, resolved.version()));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_A_DIRECTORY) {
                 throw e;
             }
             return RemoteIterators
-                    .remoteIteratorFromIterable(List.of(status(path.path(), stat(path, version).entry().attributes())));
+                    .remoteIteratorFromIterable(
+                            List.of(status(path.path(), stat(path, resolved).entry().attributes())));
         }
+    }
+
+    private static Stream<MountPath> children(MountPath path, ResolvedPath resolved) {
+        return resolved.children().stream().map(name -> path.child(new String(name.bytes(), StandardCharsets.UTF_8)));
     }
 
     /** The server reads the next page while the caller processes the current one. */
@@ -161,7 +171,7 @@ final class EntryReads {
         /** Returns the attributes of a symlink's target. A dangling symlink stays in the listing, so that a job fails instead of missing its data. */
         private Attributes follow(MountPath link, Attributes own) {
             try {
-                return stat(link, page.version()).entry().attributes();
+                return namespace.stat(link.mount(), link.target(), page.version()).entry().attributes();
             } catch (NamespaceException e) {
                 if (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.NOT_A_DIRECTORY
                         || e.reason() == Reason.TOO_MANY_SYMLINKS) {
@@ -191,12 +201,22 @@ final class EntryReads {
 
     /** Sums a tree from the totals that the server maintains. A file with several names counts once. */
     ContentSummary summary(MountPath path) {
-        Stat found = stat(path, path.version(namespace));
-        Attributes attributes = found.entry().attributes();
-        DiskUsage usage = attributes.isDirectory()
-                ? namespace.du(path.mount(), path.target(), found.version())
-                : new DiskUsage(1, 0, attributes.size());
+        DiskUsage usage = totals(path);
         return new ContentSummary.Builder().length(usage.bytes()).fileCount(usage.files())
                 .directoryCount(usage.directories()).spaceConsumed(usage.bytes()).build();
+    }
+
+    private DiskUsage totals(MountPath path) {
+        ResolvedPath resolved = path.resolve(namespace);
+        if (!resolved.children().isEmpty()) {
+            return children(path, resolved).map(this::totals).reduce(new DiskUsage(0, 1, 0),
+                    (a, b) -> new DiskUsage(a.files() + b.files(), a.directories() + b.directories(),
+                            a.bytes() + b.bytes()));
+        }
+        Stat found = stat(path, resolved);
+        Attributes attributes = found.entry().attributes();
+        return attributes.isDirectory()
+                ? namespace.du(path.mount(), resolved.path(), found.version())
+                : new DiskUsage(1, 0, attributes.size());
     }
 }

@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedPath;
+import java.nio.charset.StandardCharsets;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -56,13 +58,17 @@ record MountPath(Path path, String mount, @Nullable String snapshot, String inMo
         return new MountPath(new ChildPaths(path).of(name), mount, snapshot, (isRoot() ? "" : inMount) + "/" + name);
     }
 
-    /** Returns the version at which the path is read, or 0 for the latest. */
-    long version(Namespace namespace) {
-        if (snapshot == null) {
-            return 0;
-        }
-        long version = LabelResolver.literalVersion(snapshot);
-        return version != 0 ? version : namespace.resolveVersion(mount, snapshot, entry()).version();
+    /** Returns the version at which the path is read, which is 0 for the latest, and its {@link #target} at that version. */
+    ResolvedPath resolve(Namespace namespace) {
+        long version = snapshot == null ? 0 : LabelResolver.literalVersion(snapshot);
+        return snapshot == null || version != 0
+                ? ResolvedPath.literal(version, target())
+                : namespace.resolvePath(mount, snapshot, target());
+    }
+
+    /** Returns the same Hadoop path, which reads the path in the mount that {@link #resolve} has found. */
+    MountPath at(ResolvedPath resolved) {
+        return new MountPath(path, mount, snapshot, new String(resolved.path().bytes(), StandardCharsets.UTF_8));
     }
 
     /** Returns the mount for a change, and fails if the path cannot be changed. */

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.Stat;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -206,8 +207,8 @@ public final class NokvFileSystem extends FileSystem {
 
     private Stat statFile(MountPath file, Set<Stat.Part> parts) throws FileNotFoundException {
         if (!file.isListOfMounts()) {
-            Stat found = connection.namespace().stat(file.mount(), file.target(), parts,
-                    file.version(connection.namespace()));
+            ResolvedPath resolved = file.resolve(connection.namespace());
+            Stat found = connection.namespace().stat(file.mount(), resolved.path(), parts, resolved.version());
             if (found.entry().attributes().type() == FileType.FILE) {
                 return found;
             }

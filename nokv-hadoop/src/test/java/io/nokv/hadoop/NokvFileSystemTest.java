@@ -165,6 +165,20 @@ class NokvFileSystemTest {
     }
 
     @Test
+    void aLabelIsReadThroughAncestorsAndNewPaths() throws IOException {
+        write("/sets/staging/a", "first");
+        write("/sets/other/a", "uncovered");
+        namespace.snapshotSubtree(mount, attributes("/sets/staging").inode(), "v1");
+        assertEquals(List.of(path("@v1/sets/staging/a")),
+                Stream.of(files.globStatus(path("@v1/*/*/a"))).map(FileStatus::getPath).toList());
+        assertEquals(5, files.getContentSummary(path("@v1/sets")).getLength());
+        assertTrue(files.rename(path("/sets/staging"), path("/ds")));
+        write("/ds/a", "second");
+        assertEquals(path("@v1/ds/a"), files.listStatus(path("@v1/ds"))[0].getPath());
+        assertEquals("first", text("@v1/ds/a"));
+    }
+
+    @Test
     void aLabelMeansTheNewestSnapshotOfOneDirectory() throws IOException {
         write("/set/a", "first");
         namespace.snapshotSubtree(mount, attributes("/set").inode(), "latest");

@@ -122,4 +122,33 @@ class DraftCommandsTest {
                 state("SELECT * FROM MERGE_DRAFT('/work', (SELECT max(size) FROM files WHERE size < 0))"));
         assertEquals(List.of("/work"), sql("SELECT draft_path FROM DRAFTS()"));
     }
+
+    @Test
+    void aMergeNamesTheFilesThatItLeavesInTwoPlaces() throws SQLException {
+        sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')", "UPDATE files SET path = '/work/x' WHERE path = '/work/a'",
+                "UPDATE files SET path = '/ds/y' WHERE path = '/ds/a'");
+        String warning = run("draft merge /work --winner origin").expect(0).err();
+        assertTrue(warning.contains("a is now at both x and y"), warning);
+        assertEquals(List.of("b p q"), sql("UPDATE files SET path = '/work/p' WHERE path = '/work/b'",
+                "UPDATE files SET path = '/ds/q' WHERE path = '/ds/b'",
+                "SELECT concat_ws(' ', relative_path, path_in_draft, path_in_origin) FROM DRAFT_CONFLICTS('/work')"));
+        try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + directory.resolve(data));
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT * FROM MERGE_DRAFT('/work', winner => 'ORIGIN')");
+            assertTrue(statement.getWarnings().getMessage().contains("b is now at both p and q"));
+        }
+    }
+
+    @Test
+    void theCommandsReadASnapshotThroughTheNewPathOfItsDirectory() throws SQLException {
+        sql("UPDATE files SET path = '/new' WHERE path = '/ds'", "DELETE FROM files WHERE path = '/new/a'");
+        assertTrue(output("snapshot compare /new --from v1").contains("REMOVED FILE a"));
+        assertTrue(output("export --mount default --path /new --at v1 " + directory.resolve("v1.jsonl"))
+                .contains("3 names"));
+        output("snapshot clone /new v1 /copy");
+        output("draft create /new /work --at v1");
+        output("snapshot rollback /new v1");
+        assertEquals(List.of("/copy/a", "/new/a", "/work/a"),
+                sql("SELECT path FROM files WHERE name = 'a' ORDER BY 1"));
+    }
 }

@@ -1,11 +1,19 @@
 package io.nokv.fsmeta.api;
 
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +33,9 @@ public final class LabelResolver {
 
     /** The last directory on a path, and the number of components after it. The directory is 0 if the caller sees none. */
     private record Place(long directory, int remaining) {}
+
+    /** A snapshot, the number of levels that a path is below its directory, and that path at its version. */
+    private record Cover(SnapshotInfo snapshot, int distance, EntryPath path) {}
 
     private final Namespace visible;
     private final Namespace all;
@@ -67,13 +78,128 @@ public final class LabelResolver {
         }
         long version = number(name);
         if (!candidates.isEmpty() && candidates.get(0).readVersion() != version) {
-            throw new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
-                    "no snapshot with the label '" + shorten(name) + "' contains the path " + mount + ":" + path);
+            throw notCovered(mount, name, path);
         } else if (version == 0) {
             throw new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
                     "mount " + mount + " has no snapshot with the label '" + shorten(name) + "'");
         }
         return new ResolvedVersion(version, null);
+    }
+
+    static NamespaceException notCovered(String mount, String label, @Nullable EntryPath path) {
+        return new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
+                "no snapshot with the label '" + shorten(label) + "' contains the path " + mount + ":" + path);
+    }
+
+    /** Implements {@link Namespace#resolvePath} over the snapshots that the caller may use. */
+    public ResolvedPath resolvePath(List<SnapshotInfo> snapshots, String name, EntryPath path) {
+        if (path.start() != 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "cannot resolve the relative path " + path + " in a snapshot; pass an absolute path");
+        }
+        List<SnapshotInfo> candidates = candidates(snapshots, name);
+        if (candidates.isEmpty()) {
+            return ResolvedPath.literal(resolve(candidates, name, path).version(), path);
+        }
+        boolean isNumber = candidates.get(0).readVersion() == number(name);
+        Map<EntryPath, Place> present = new HashMap<>();
+        Cover found = nearest(candidates, path, snapshot -> {
+            Place then = locate(path, snapshot.readVersion());
+            int distance = distance(snapshot, then);
+            // A number names a version of the whole mount, so a path that existed then keeps its meaning.
+            return distance != NOT_COVERED || (isNumber && find(path, snapshot.readVersion()) != null)
+                    ? new Cover(snapshot, distance, path)
+                    : byNewPath(snapshot, path, present);
+        });
+        if (found != null) {
+            return new ResolvedPath(found.snapshot.readVersion(), found.snapshot, found.path, List.of());
+        } else if (isNumber) {
+            return ResolvedPath.literal(number(name), path);
+        }
+        return above(candidates, path, true).or(() -> above(candidates, path, false))
+                .orElseThrow(() -> notCovered(mount, name, path));
+    }
+
+    /**
+     * Replaces the shortest prefix of a path that now leads to a directory of the snapshot by that directory's former path.
+     *
+     * @param present caches the places of the prefixes
+     */
+    private Cover byNewPath(SnapshotInfo snapshot, EntryPath path, Map<EntryPath, Place> present) {
+        Deque<EntryPath> prefixes = new ArrayDeque<>();
+        for (EntryPath at = path; at.name() != null; at = at.parent()) {
+            prefixes.push(at.withoutTrailingSlash());
+        }
+        while (!prefixes.isEmpty()) {
+            EntryPath prefix = prefixes.pop();
+            Place place = present.computeIfAbsent(prefix, at -> {
+                Entry entry = orNull(() -> visible.lookupPath(mount, at.bytes(), true, 0));
+                return new Place(entry != null && entry.attributes().isDirectory() ? entry.inode() : 0,
+                        prefixes.size());
+            });
+            int distance = distance(snapshot, place);
+            EntryPath former = distance == NOT_COVERED ? null : pathOf(place.directory, snapshot.readVersion());
+            if (former != null && find(former, snapshot.readVersion()) != null) {
+                ByteArrayOutputStream joined = new ByteArrayOutputStream();
+                joined.writeBytes(former.bytes());
+                joined.write(path.bytes(), prefix.bytes().length, path.bytes().length - prefix.bytes().length);
+                return new Cover(snapshot, distance, EntryPath.of(joined.toByteArray()).with(path.symlinks()));
+            }
+        }
+        return new Cover(snapshot, NOT_COVERED, path);
+    }
+
+    /** Returns the names in a directory that lead to the snapshots' directories, either at their versions or now. */
+    private Optional<ResolvedPath> above(List<SnapshotInfo> candidates, EntryPath path, boolean atSnapshot) {
+        Set<FileName> names = new TreeSet<>(Comparator.comparing(FileName::bytes, Arrays::compareUnsigned));
+        long newest = 0;
+        long latest = atSnapshot ? 0 : all.readVersion();
+        for (SnapshotInfo snapshot : candidates) {
+            long version = atSnapshot ? snapshot.readVersion() : latest;
+            FileName name = unlessRetired(snapshot, () -> nameTowards(snapshot.rootInode(), path, version));
+            if (name != null) {
+                names.add(name);
+                newest = Math.max(newest, version);
+            }
+        }
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ResolvedPath(newest, null, path, List.copyOf(names)));
+    }
+
+    /** Returns the name in {@code ancestor} that leads to a directory, or null if there is none that the caller could list. */
+    private @Nullable FileName nameTowards(long directory, EntryPath ancestor, long version) {
+        EntryPath child = pathOf(directory, version);
+        if (child == null || !child.startsWith(ancestor) || ancestor.startsWith(child)) {
+            return null;
+        }
+        while (!ancestor.startsWith(child.parent())) {
+            child = child.parent();
+        }
+        return find(child, version) != null && orNull(() -> visible.readDir(mount, ancestor, null, 1, version)) != null
+                ? child.name()
+                : null;
+    }
+
+    private @Nullable Entry find(EntryPath path, long version) {
+        return orNull(() -> visible.lookupPath(mount, path.bytes(), false, version));
+    }
+
+    /** Returns the path of a directory, or null if it is removed or too deep for a path. */
+    private @Nullable EntryPath pathOf(long directory, long version) {
+        String path = "";
+        int depth = 0;
+        for (long at = directory; at != Namespace.ROOT_INODE;) {
+            long inode = at;
+            Entry entry = orNull(() -> all.lookupInode(mount, inode, version));
+            if (entry == null || entry.parent() == at || ++depth > NamespaceLimits.MAX_PATH_COMPONENTS) {
+                return null;
+            }
+            path = "/" + entry.name().escaped() + path;
+            at = entry.parent();
+        }
+        byte[] bytes = NameEscapes.unescape(path.isEmpty() ? "/" : path);
+        return bytes.length > NamespaceLimits.MAX_PATH_BYTES ? null : EntryPath.of(bytes);
     }
 
     private static String shorten(String label) {
@@ -91,30 +217,39 @@ public final class LabelResolver {
 
     /** Returns the one of {@code candidates}, which have the same label, that a path means, or null if none contains it. */
     public @Nullable SnapshotInfo nearest(List<SnapshotInfo> candidates, EntryPath path) {
+        Map<EntryPath, Place> present = new HashMap<>();
+        Cover found = nearest(candidates, path, snapshot -> new Cover(snapshot,
+                distance(snapshot, path, present.computeIfAbsent(path, at -> locate(at, 0))), path));
+        return found == null ? null : found.snapshot;
+    }
+
+    private @Nullable Cover nearest(List<SnapshotInfo> candidates, EntryPath path,
+            Function<SnapshotInfo, Cover> measure) {
         // At most one fixed snapshot matches, because none can take the label of another above or below its path.
         for (SnapshotInfo snapshot : candidates) {
             SnapshotInfo.Fixed fixed = snapshot.fixed();
             if (fixed != null && path.startsWith(fixed.path())) {
-                return snapshot;
+                return new Cover(snapshot, 0, path);
             }
         }
-        Place present = locate(path, 0);
-        Map<SnapshotInfo, Integer> distances = new LinkedHashMap<>();
-        for (SnapshotInfo snapshot : candidates) {
-            try {
-                distances.put(snapshot, distance(snapshot, path, present));
-            } catch (NamespaceException e) {
-                // The retirement of an unrelated snapshot must not fail the call.
-                if (e.reason() != Reason.VERSION_TOO_OLD || all.snapshots(mount).stream()
-                        .anyMatch(other -> other.readVersion() == snapshot.readVersion())) {
-                    throw e;
-                }
+        return candidates.stream().map(snapshot -> unlessRetired(snapshot, () -> measure.apply(snapshot)))
+                .filter(Objects::nonNull).filter(one -> one.distance != NOT_COVERED)
+                .min(Comparator.comparing((Cover one) -> !one.snapshot.isFixed()).thenComparingInt(Cover::distance)
+                        .thenComparingLong(one -> -one.snapshot.readVersion()))
+                .orElse(null);
+    }
+
+    /** Returns null if a snapshot is retired while it is read. The retirement of an unrelated snapshot must not fail a call. */
+    private <T> @Nullable T unlessRetired(SnapshotInfo snapshot, Supplier<@Nullable T> read) {
+        try {
+            return read.get();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.VERSION_TOO_OLD
+                    || all.snapshots(mount).stream().anyMatch(other -> other.readVersion() == snapshot.readVersion())) {
+                throw e;
             }
+            return null;
         }
-        distances.values().removeIf(distance -> distance == NOT_COVERED);
-        return distances.keySet().stream().min(Comparator.comparing((SnapshotInfo one) -> !one.isFixed())
-                .thenComparing(one -> distances.getOrDefault(one, NOT_COVERED))
-                .thenComparingLong(one -> -one.readVersion())).orElse(null);
     }
 
     /** Returns how many levels the path is below the directory of a snapshot. */
@@ -161,7 +296,7 @@ public final class LabelResolver {
         }
     }
 
-    private static @Nullable Entry orNull(Supplier<Entry> lookup) {
+    private static <T> @Nullable T orNull(Supplier<T> lookup) {
         try {
             return lookup.get();
         } catch (NamespaceException e) {

@@ -364,6 +364,14 @@ public interface Namespace extends AutoCloseable {
         return new LabelResolver(this, this, mount).resolve(snapshots(mount), name, path);
     }
 
+    /**
+     * Works like {@link #resolveVersion} for a caller that goes on to read an absolute path. It also returns the path that a renamed directory had in
+     * its snapshot, and accepts the ancestors of a label's directories.
+     */
+    default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
+        return new LabelResolver(this, this, mount).resolvePath(snapshots(mount), name, path);
+    }
+
     /** Retires a snapshot. Fails with SNAPSHOT_NOT_FOUND, or with NOT_PERMITTED if it is fixed. */
     SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion);
 

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RollbackResult;
@@ -99,6 +100,26 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
                 throw e;
             }
             return Namespace.super.resolveVersion(mount, name, path);
+        }
+    }
+
+    /** A server of release 0.5.0 resolves only the version. For an earlier one, the client applies the rule. */
+    @Override
+    default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
+        try {
+            ResolveVersionResponse response = connection().call(Rpc.RESOLVE_VERSION, ResolveVersionRequest.newBuilder()
+                    .setMount(mount).setName(name).setPath(WirePaths.path(path)).setResolvePath(true).build());
+            return new ResolvedPath(response.getVersion(),
+                    response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null,
+                    response.getPath().isEmpty()
+                            ? path
+                            : EntryPath.of(response.getPath().toByteArray()).with(path.symlinks()),
+                    response.getChildrenList().stream().map(child -> FileName.of(child.toByteArray())).toList());
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED && e.reason() != Reason.INVALID_ARGUMENT) {
+                throw e;
+            }
+            return Namespace.super.resolvePath(mount, name, path);
         }
     }
 

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RollbackResult;
@@ -97,17 +98,26 @@ interface GuardedSnapshots extends GuardedCalls {
     /** Also uses the snapshots of the directories above the user's grants, because they contain those directories. */
     @Override
     default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
-        return guard().read(mount, 0, () -> all().resolveVersion(mount, name, path), part -> {
-            List<SnapshotInfo> named = all().snapshots(mount).stream()
-                    .filter(one -> one.label().equals(name) || name.endsWith(Long.toString(one.readVersion())))
-                    .toList();
-            List<SnapshotInfo> usable = new ArrayList<>(named.stream().filter(part::shows).toList());
-            if (path != null || usable.isEmpty()) {
-                named.stream().filter(one -> !part.shows(one) && part.isAboveGrant(one.rootInode()))
-                        .map(GuardedSnapshots::withoutMessage).forEach(usable::add);
-            }
-            return new LabelResolver(this, all(), mount).resolve(usable, name, path);
-        });
+        return guard().read(mount, 0, () -> all().resolveVersion(mount, name, path),
+                part -> new LabelResolver(this, all(), mount).resolve(usable(part, mount, name, path), name, path));
+    }
+
+    @Override
+    default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
+        return guard().read(mount, 0, () -> all().resolvePath(mount, name, path),
+                part -> new LabelResolver(this, all(), mount).resolvePath(usable(part, mount, name, path), name, path));
+    }
+
+    private List<SnapshotInfo> usable(SubtreeView part, String mount, String name, @Nullable EntryPath path) {
+        List<SnapshotInfo> named = all().snapshots(mount).stream()
+                .filter(one -> one.label().equals(name) || name.endsWith(Long.toString(one.readVersion())))
+                .toList();
+        List<SnapshotInfo> usable = new ArrayList<>(named.stream().filter(part::shows).toList());
+        if (path != null || usable.isEmpty()) {
+            named.stream().filter(one -> !part.shows(one) && part.isAboveGrant(one.rootInode()))
+                    .map(GuardedSnapshots::withoutMessage).forEach(usable::add);
+        }
+        return usable;
     }
 
     private static SnapshotInfo withoutMessage(SnapshotInfo one) {

@@ -1,9 +1,11 @@
 package io.nokv.fsmeta.grpc;
 
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
@@ -204,9 +206,24 @@ final class AdminCalls {
     }
 
     ResolveVersionResponse resolveVersion(ResolveVersionRequest q) {
+        if (q.getResolvePath()) {
+            return resolvePath(q);
+        }
         ResolvedVersion resolved = namespace.resolveVersion(WireRequests.mount(q.getMount()), q.getName(),
                 q.hasPath() ? WirePaths.path(q.getPath()) : null);
         ResolveVersionResponse.Builder out = ResolveVersionResponse.newBuilder().setVersion(resolved.version());
+        SnapshotInfo snapshot = resolved.snapshot();
+        return (snapshot == null ? out : out.setSnapshot(WireValues.snapshot(snapshot))).build();
+    }
+
+    private ResolveVersionResponse resolvePath(ResolveVersionRequest q) {
+        EntryPath path = WirePaths.path(q.getPath());
+        ResolvedPath resolved = namespace.resolvePath(WireRequests.mount(q.getMount()), q.getName(), path);
+        ResolveVersionResponse.Builder out = ResolveVersionResponse.newBuilder().setVersion(resolved.version());
+        if (!resolved.path().equals(path)) {
+            out.setPath(WireValues.wrap(resolved.path().bytes()));
+        }
+        resolved.children().forEach(name -> out.addChildren(WireValues.wrap(name.bytes())));
         SnapshotInfo snapshot = resolved.snapshot();
         return (snapshot == null ? out : out.setSnapshot(WireValues.snapshot(snapshot))).build();
     }

@@ -221,6 +221,24 @@ class FixedSnapshotsTest {
     }
 
     @Test
+    void aResolvedPathShowsAUserOnlyWhatIsGranted() {
+        fix(train, "v1");
+        fix(val, "v1");
+        LocalNamespace ada = user("ada", train, Privilege.READ);
+        assertEquals("[train, val]",
+                fs.namespace().resolvePath(MOUNT, "v1", EntryPath.of("/data")).children().toString());
+        assertEquals(Reason.SNAPSHOT_NOT_FOUND, refusal(() -> ada.resolvePath(MOUNT, "v1", EntryPath.of("/data"))));
+        fs.rename(ROOT, "data", ROOT, "moved");
+        assertEquals("[data]", fs.namespace().resolvePath(MOUNT, "v1", EntryPath.of("/")).children().toString());
+        assertEquals("[train, val]",
+                fs.namespace().resolvePath(MOUNT, "v1", EntryPath.of("/moved")).children().toString());
+        assertEquals(EntryPath.of("/data/train/x"),
+                ada.resolvePath(MOUNT, "v1", EntryPath.of("/moved/train/x")).path());
+        assertEquals(Reason.SNAPSHOT_NOT_FOUND,
+                refusal(() -> ada.resolvePath(MOUNT, "v1", EntryPath.of("/moved/val"))));
+    }
+
+    @Test
     void theOwnerUsesAndRetiresASnapshotWhoseDirectoryWasDeleted() {
         LocalNamespace bob = user("bob", data, Privilege.WRITE);
         SnapshotInfo v1 = bob.createFixedSnapshot(MOUNT, val, "v1", "", "", false);

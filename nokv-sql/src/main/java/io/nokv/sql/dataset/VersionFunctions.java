@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.VersionTime;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
@@ -35,7 +36,7 @@ public final class VersionFunctions {
     private static final Column.Type TEXT = Column.Type.VARCHAR;
     private static final Column.Type BIGINT = Column.Type.BIGINT;
 
-    private record Request(String text, @Nullable String place) {}
+    private record Request(String text, @Nullable String place, boolean isArgument) {}
 
     private VersionFunctions() {}
 
@@ -43,7 +44,8 @@ public final class VersionFunctions {
         for (String name : List.of("VERSION_OF", VERSION)) {
             table.add(name, VersionFunctions::number);
             for (Column.Type given : List.of(TEXT, Column.Type.TIMESTAMP)) {
-                Resolution.Builder version = Computed.ofSession("VERSION_OF", VersionFunctions::version);
+                Resolution.Builder version = Computed.ofSession("VERSION_OF",
+                        (arguments, frame) -> version(arguments, frame, name.equals(VERSION)));
                 table.add(name, Signature.of(BIGINT, List.of(given), version));
                 table.add(name, Signature.of(BIGINT, List.of(given, TEXT), version));
             }
@@ -77,15 +79,21 @@ public final class VersionFunctions {
                 (_, _, values) -> values.getFirst());
     }
 
-    private static Object version(Object[] arguments, Frame frame) {
+    /** @param isArgument whether the version goes to a table function, which can follow a renamed directory */
+    private static Object version(Object[] arguments, Frame frame, boolean isArgument) {
         if (arguments[0] instanceof Long time) {
             return frame.versionAsOf(time);
         }
         Execution x = (Execution) frame;
         return x.memos().<Map<Request, Long>>stateOf(Request.class, HashMap::new).computeIfAbsent(
-                new Request((String) arguments[0], arguments.length > 1 ? (String) arguments[1] : null),
-                request -> new VersionNames(x.namespace(), x.mount(), x.zone(), x::versionAsOf).resolve(request.text,
-                        request.place));
+                new Request((String) arguments[0], arguments.length > 1 ? (String) arguments[1] : null, isArgument),
+                request -> {
+                    VersionNames names = new VersionNames(x.namespace(), x.mount(), x.zone(), x::versionAsOf);
+                    return request.isArgument
+                            ? names.resolve(request.text, request.place,
+                                    path -> SnapshotPaths.of(x).resolve(request.text, path))
+                            : names.resolve(request.text, request.place);
+                });
     }
 
     private static long period(long version, Execution x) {

@@ -14,6 +14,7 @@ import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
 import java.time.ZoneId;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,12 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
      * @param place the mount of the label, or a path that its snapshot must contain; null for the session's mount
      */
     public long resolve(String text, @Nullable String place) {
+        return resolve(text, place, path -> namespace
+                .resolveVersion(path.mount(), text, EntryPath.of(NameEscapes.unescape(path.path()))).version());
+    }
+
+    /** Resolves a text like the overload above, with {@code forPath} for a label whose place is a path. */
+    long resolve(String text, @Nullable String place, ToLongFunction<NamespacePath> forPath) {
         if (text.equals("0") || LabelResolver.literalVersion(text) != 0) {
             return Long.parseLong(text);
         }
@@ -42,9 +49,7 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
                 : null;
         String in = path != null ? path.mount() : place != null ? place : mount;
         try {
-            return namespace
-                    .resolveVersion(in, text, path == null ? null : EntryPath.of(NameEscapes.unescape(path.path())))
-                    .version();
+            return path == null ? namespace.resolveVersion(in, text, null).version() : forPath.applyAsLong(path);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.INVALID_ARGUMENT) {
                 throw SqlState.INVALID_PARAMETER.failure(String.valueOf(e.getMessage()));

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Labels and times in place of versions, sessions that are pinned to them, and snapshots that expire. */
 final class NamedSnapshotsTest {
@@ -109,5 +111,28 @@ final class NamedSnapshotsTest {
         assertEquals("42501", sql.state(retire + ")"));
         sql.rows(retire + ", force => TRUE)");
         assertEquals(0L, sql.value("SELECT count(*) FROM snapshots WHERE fixed"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotCoversTheNewPathOfItsDirectory(boolean wasTaken) {
+        sql.update("INSERT INTO files (path) VALUES ('/staging/t/a'), (?)", wasTaken ? "/ds/t/other" : "/other");
+        Object version = sql
+                .value("SELECT read_version FROM SNAPSHOT_SUBTREE('/staging', label => 'v1', fixed => TRUE)");
+        sql.update("UPDATE files SET path = '/previous' WHERE path = '/ds'");
+        sql.update("UPDATE files SET path = '/ds' WHERE path = '/staging'");
+        sql.update("UPDATE files SET path = '/ds/u' WHERE path = '/ds/t'");
+        sql.update("INSERT INTO files (path) VALUES ('/ds/t/b')");
+        assertEquals(List.of("/ds/t", "/ds/t/a"), sql.lines("SELECT path FROM SUBTREE('/ds', snapshot => 'v1')"));
+        assertEquals(List.of("a"), sql.lines("SELECT name FROM READDIRPLUS(?, snapshot => ?)", "/ds/t", "v1"));
+        assertEquals(List.of(wasTaken ? "other" : "a"),
+                sql.lines("SELECT name FROM READDIRPLUS('/ds/t', snapshot => ?)", version));
+        assertEquals(1L, sql.value("SELECT files FROM DU('/ds', snapshot => 'v1')"));
+        assertEquals("NSENT", sql.state("SELECT * FROM SUBTREE('/ds/u', snapshot => 'v1')"));
+        sql.rows("SELECT * FROM CLONE_SUBTREE('/ds', '/copy', 'v1')");
+        sql.rows("SELECT * FROM ROLLBACK_PATH('/ds', 'v1')");
+        assertEquals(List.of(), sql.lines("SELECT * FROM TREE_DIFF('/ds', '/ds', 'v1')"));
+        assertEquals(List.of("/copy/t/a", "/ds/t/a"),
+                sql.lines("SELECT path FROM files WHERE name IN ('a', 'b') ORDER BY 1"));
     }
 }

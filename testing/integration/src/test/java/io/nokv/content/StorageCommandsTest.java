@@ -16,6 +16,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -27,6 +28,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -194,6 +196,30 @@ class StorageCommandsTest {
             Files.delete(store.resolve(BlobStore.name(blob)));
             String report = nokv("snapshot", "check", "/ds", "v1", "--quick").expect(1).out();
             assertTrue(report.matches("(?s).*missing +a/blob .*missing +none .*problems: 2\n"), report);
+        }
+    }
+
+    @Test
+    void theCheckOfAFixedSnapshotNamesAndFollowsTheLinksThatLeaveIt() throws Exception {
+        Path store = directory.resolve("blobs");
+        try (LocalServer server = LocalServer.start(directory.resolve("data"));
+                NamespaceClient client = server.connect();
+                MountContents files = MountContents.open(client, MOUNT, ContentOptions.DEFAULT)) {
+            address = server.grpcAddress();
+            nokv("mount", "set-storage", MOUNT, "--blob-store", store.toString()).expect(0);
+            nokv("blobs", "claim").expect(0);
+            long target = createFile(files, "/raw/a", new byte[100]);
+            createFile(files, "/train/own", new byte[100]);
+            Map.of("/train/a", "../raw/a", "/train/dir", "../raw", "/train/inner", "own", "/raw/loop", ".")
+                    .forEach((path, to) -> client.apply(Change.create(MOUNT, EntryPath.of(path),
+                            NewInode.symlink(to.getBytes(StandardCharsets.UTF_8))), null));
+            nokv("snapshot", "create", "/train", "--label", "v1", "--fixed").expect(0);
+            String found = nokv("snapshot", "check", "/train", "v1").expect(0).out();
+            assertTrue(found.matches("(?s).*outside +a .*\\.\\./raw/a.*outside +dir .*") && !found.contains("inner"),
+                    found);
+            Files.delete(store.resolve(BlobStore.name(content(files, target).extents().getFirst().blob())));
+            found = nokv("snapshot", "check", "/train", "v1").expect(1).out();
+            assertTrue(found.matches("(?s).*missing +a .*missing +dir/a .*problems: 2\n"), found);
         }
     }
 }

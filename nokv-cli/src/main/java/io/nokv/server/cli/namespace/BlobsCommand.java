@@ -148,6 +148,7 @@ public final class BlobsCommand implements Runnable {
 
         private final Table table = new Table("problem", "path", "snapshot", "blob", "detail");
         private long problems;
+        private long outsideLinks;
         private String summary = "";
 
         CheckCommand(Terminal terminal) {
@@ -159,13 +160,22 @@ public final class BlobsCommand implements Runnable {
             if (limit < 1) {
                 throw new CommandFailure(ExitCode.USAGE, "--limit must be at least 1, not " + limit);
             }
-            summary = check(contents, new BlobCheck(contents, !quick, this::add)) + "; problems: " + problems
+            summary = check(contents, new BlobCheck(contents, !quick, this::add))
+                    + (outsideLinks == 0 ? "" : "; symlinks that leave the snapshot: " + outsideLinks) + "; problems: "
+                    + problems
                     + (problems > limit ? " (" + limit + " listed)" : "");
             return table;
         }
 
         /** Runs the check, and returns the start of the summary. */
         abstract String check(MountContents contents, BlobCheck check) throws IOException;
+
+        /** Lists a symlink that leaves a fixed snapshot. It is not a problem while its target can be read. */
+        void addOutsideLink(SnapshotInfo snapshot, byte[] path, String detail) {
+            if (++outsideLinks <= limit) {
+                table.row("outside", NameEscapes.escape(path), snapshot.readVersion(), null, detail);
+            }
+        }
 
         private void add(BlobCheck.Finding finding) {
             if (++problems > limit) {

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
@@ -140,13 +141,12 @@ public final class DraftCommand implements Runnable {
 
         @Override
         protected Table ask(Namespace namespace) {
-            long version = at == null ? 0 : SnapshotVersion.find(namespace, mount(), origin, 0, at);
-            long directory = namespace.lookupPath(mount(), NamespacePath.bytes(origin), true, version).inode();
+            TreeRef from = SnapshotVersion.tree(namespace, mount(), origin, at, 0);
             NamespacePath.bytes(path);
             String to = path.replaceAll("/+$", "");
             int slash = to.lastIndexOf('/');
             long parent = NamespacePath.find(namespace, mount(), slash <= 0 ? "/" : to.substring(0, slash)).inode();
-            return table(namespace, List.of(namespace.drafts().create(mount(), directory, version, parent,
+            return table(namespace, List.of(namespace.drafts().create(mount(), from.directory(), from.version(), parent,
                     FileName.ofEscaped(to.substring(slash + 1)), _ -> {})));
         }
     }
@@ -221,8 +221,11 @@ public final class DraftCommand implements Runnable {
         @Option(names = "--winner", paramLabel = "SIDE", description = "The side whose state each conflicting path gets: draft or origin.")
         private @Nullable Side winner;
 
+        private final Terminal terminal;
+
         Merge(Terminal terminal) {
             super(terminal);
+            this.terminal = terminal;
         }
 
         @Override
@@ -241,6 +244,8 @@ public final class DraftCommand implements Runnable {
                                 .collect(Collectors.joining(", "))
                         + "; nokv draft conflicts lists all, and --winner decides them");
             }
+            result.conflicts().forEach(one -> one.duplicateWarning()
+                    .ifPresent(warning -> terminal.err().println("warning: in the origin, " + warning)));
             Table table = new Table("mount", "path", "changes", "conflicts", "base_version", "commit_version");
             table.row(mount(), path, result.changes(), count, result.draftVersion(), result.commitVersion());
             return table;

@@ -4,6 +4,7 @@ import io.nokv.content.BlobCheck;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -32,13 +33,15 @@ final class SnapshotCheckCommand extends BlobsCommand.CheckCommand {
     String check(MountContents contents, BlobCheck check) throws IOException {
         Namespace namespace = contents.namespace();
         byte[] bytes = NamespacePath.bytes(path);
-        SnapshotInfo snapshot = namespace.resolveVersion(mount(), version, EntryPath.of(bytes)).snapshot();
+        ResolvedPath resolved = namespace.resolvePath(mount(), version, EntryPath.of(bytes));
+        SnapshotInfo snapshot = resolved.snapshot();
         if (snapshot == null) {
             throw new CommandFailure(ExitCode.FAILED, "SNAPSHOT_NOT_FOUND: no snapshot at version " + version
                     + " covers " + path + " in mount " + mount() + "; nokv snapshot list shows the snapshots");
         }
-        long root = namespace.lookupPath(mount(), bytes, true, snapshot.readVersion()).inode();
-        BlobCheck.Summary done = check.runWithLocations(new BlobCheck.Tree(root, snapshot));
+        long root = namespace.lookupPath(mount(), resolved.path().bytes(), true, snapshot.readVersion()).inode();
+        BlobCheck.Summary done = check.runWithLinks(new BlobCheck.Tree(root, snapshot),
+                (link, detail) -> addOutsideLink(snapshot, link, detail));
         return "files: " + done.files() + " (" + done.unverifiedFiles() + " without checksums); locations: "
                 + check.locations();
     }

@@ -2,6 +2,7 @@ package io.nokv.server.cli.namespace;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.support.NamespaceCommand;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
@@ -31,12 +32,11 @@ final class SnapshotCloneCommand extends NamespaceCommand.InMount {
 
     @Override
     protected Table ask(Namespace namespace) {
-        long wanted = SnapshotVersion.find(namespace, mount(), path, 0, version);
-        long directory = namespace.lookupPath(mount(), NamespacePath.bytes(path), true, wanted).inode();
+        TreeRef from = SnapshotVersion.tree(namespace, mount(), path, version, 0);
         int slash = to.lastIndexOf('/');
         long parent = NamespacePath.find(namespace, mount(), slash <= 0 ? "/" : to.substring(0, slash)).inode();
         Table table = new Table("mount", "path", "inode");
-        table.row(mount(), to, namespace.cloneSubtree(mount(), directory, wanted, parent,
+        table.row(mount(), to, namespace.cloneSubtree(mount(), from.directory(), from.version(), parent,
                 FileName.ofEscaped(to.substring(slash + 1)), _ -> {}));
         return table;
     }

@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.support.NamespaceCommand;
-import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import java.util.Objects;
@@ -39,14 +38,8 @@ final class SnapshotCompareCommand extends NamespaceCommand.InMount {
     @Override
     protected Table ask(Namespace namespace) {
         long latest = namespace.readVersion();
-        return table(namespace, tree(namespace, path, from, latest),
-                tree(namespace, toPath == null ? path : toPath, to, latest));
-    }
-
-    private TreeRef tree(Namespace namespace, String directory, @Nullable String name, long latest) {
-        long version = name == null ? latest : SnapshotVersion.find(namespace, mount(), directory, 0, name);
-        return new TreeRef(mount(),
-                namespace.lookupPath(mount(), NamespacePath.bytes(directory), true, version).inode(), version);
+        return table(namespace, SnapshotVersion.tree(namespace, mount(), path, from, latest),
+                SnapshotVersion.tree(namespace, mount(), toPath == null ? path : toPath, to, latest));
     }
 
     /** Returns the differences between two trees. */

@@ -6,8 +6,8 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.support.NamespaceCommand;
-import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import java.util.ArrayList;
@@ -38,10 +38,9 @@ final class SnapshotDiffCommand extends NamespaceCommand.InMount {
 
     @Override
     protected Table ask(Namespace namespace) {
-        long last = to == null ? namespace.readVersion() : SnapshotVersion.find(namespace, mount(), path, 0, to);
-        long directory = to == null
-                ? SnapshotVersion.present(namespace, mount(), path)
-                : namespace.lookupPath(mount(), NamespacePath.bytes(path), true, last).inode();
+        TreeRef later = to == null ? null : SnapshotVersion.tree(namespace, mount(), path, to, 0);
+        long last = later == null ? namespace.readVersion() : later.version();
+        long directory = later == null ? SnapshotVersion.present(namespace, mount(), path) : later.directory();
         long first = SnapshotVersion.find(namespace, mount(), path, directory, from);
         SnapshotVersion.requireSameDirectory(namespace, mount(), path, directory, first, from);
         List<Difference> all = new ArrayList<>();

@@ -1,6 +1,8 @@
 package io.nokv.server.cli.namespace;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.PathRollback;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.server.cli.support.NamespaceCommand;
 import io.nokv.server.cli.support.NamespacePath;
@@ -27,10 +29,11 @@ final class SnapshotRollbackCommand extends NamespaceCommand.InMount {
 
     @Override
     protected Table ask(Namespace namespace) {
-        long wanted = SnapshotVersion.find(namespace, mount(), path, 0, version);
-        RollbackResult result = namespace.rollback(mount(), NamespacePath.bytes(path), wanted, _ -> {});
+        ResolvedPath wanted = SnapshotVersion.locate(namespace, mount(), path, version);
+        RollbackResult result = PathRollback.run(namespace, mount(), NamespacePath.bytes(path), wanted.path().bytes(),
+                wanted.version(), _ -> {});
         Table table = new Table("mount", "path", "version", "changes", "commit_version");
-        table.row(mount(), path, wanted, result.changes(), result.commitVersion());
+        table.row(mount(), path, wanted.version(), result.changes(), result.commitVersion());
         return table;
     }
 }

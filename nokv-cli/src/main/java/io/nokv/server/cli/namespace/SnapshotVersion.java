@@ -7,7 +7,9 @@ import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Resolves the version argument of a snapshot command: a label, a version number or a time. */
 public final class SnapshotVersion {
+    private static final String REMEDY = "nokv snapshot list shows the directory of each snapshot";
+
     private SnapshotVersion() {}
 
     /**
@@ -30,11 +34,26 @@ public final class SnapshotVersion {
      * @throws CommandFailure if no snapshot with the label covers the directory
      */
     public static long find(Namespace namespace, String mount, String path, long present, String text) {
-        return find(namespace, mount, path, present, text, "nokv snapshot list shows the directory of each snapshot");
+        return find(namespace, mount, path, present, text, REMEDY).version();
     }
 
-    /** Resolves a version like the overload above. If the label belongs only to other directories, the error ends with {@code remedy}. */
-    public static long find(Namespace namespace, String mount, String path, long present, String text, String remedy) {
+    /** Returns the version that {@code text} names, or 0 if it is null, and the path that the entry at {@code path} had then. */
+    public static ResolvedPath locate(Namespace namespace, String mount, String path, @Nullable String text) {
+        return text == null
+                ? ResolvedPath.literal(0, EntryPath.of(NamespacePath.bytes(path)))
+                : find(namespace, mount, path, 0, text, REMEDY);
+    }
+
+    /** Returns the directory that {@link #locate} finds. */
+    static TreeRef tree(Namespace namespace, String mount, String path, @Nullable String text, long defaultVersion) {
+        ResolvedPath found = locate(namespace, mount, path, text);
+        long version = text == null ? defaultVersion : found.version();
+        return new TreeRef(mount, namespace.lookupPath(mount, found.path().bytes(), true, version).inode(), version);
+    }
+
+    /** Resolves a version and a path like {@link #locate}. If the label belongs only to other directories, the error ends with {@code remedy}. */
+    public static ResolvedPath find(Namespace namespace, String mount, String path, long present, String text,
+            String remedy) {
         EntryPath byPath = EntryPath.of(NamespacePath.bytes(path));
         // The server takes a long number for a version. Commands have always preferred a label, such as a time in nanoseconds.
         List<SnapshotInfo> numbered = LabelResolver.literalVersion(text) == 0
@@ -44,12 +63,14 @@ public final class SnapshotVersion {
             if (!numbered.isEmpty()) {
                 SnapshotInfo found = new LabelResolver(namespace, namespace, mount).nearest(numbered, place);
                 if (found != null) {
-                    return found.readVersion();
+                    return namespace.resolvePath(mount, Long.toString(found.readVersion()), byPath);
                 }
                 continue;
             }
             try {
-                return namespace.resolveVersion(mount, text, place).version();
+                return place.start() == 0
+                        ? namespace.resolvePath(mount, text, place).requireCovered(mount, text)
+                        : ResolvedPath.literal(namespace.resolveVersion(mount, text, place).version(), byPath);
             } catch (NamespaceException e) {
                 if (e.reason() != Reason.SNAPSHOT_NOT_FOUND) {
                     throw e;
@@ -60,7 +81,7 @@ public final class SnapshotVersion {
             throw new CommandFailure(ExitCode.FAILED, "SNAPSHOT_NOT_FOUND: no snapshot called " + text + " covers "
                     + path + " in mount " + mount + "; " + remedy);
         }
-        return text.matches("0{1,18}") ? 0 : ofTime(namespace, mount, text);
+        return ResolvedPath.literal(text.matches("0{1,18}") ? 0 : ofTime(namespace, mount, text), byPath);
     }
 
     private static long ofTime(Namespace namespace, String mount, String text) {

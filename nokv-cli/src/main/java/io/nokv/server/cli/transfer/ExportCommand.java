@@ -1,7 +1,9 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.server.cli.namespace.SnapshotVersion;
 import io.nokv.server.cli.support.Destination;
@@ -141,17 +143,17 @@ public final class ExportCommand implements Callable<Integer> {
 
     private long export(Namespace namespace, byte[] directory, Consumer<Node> next) {
         List<String> mounts = mount != null ? List.of(mount) : namespace.mounts().stream().map(Mount::name).toList();
-        long version = at.matches("0|[0-9]{17,18}")
-                ? Long.parseLong(at)
+        ResolvedPath from = at.matches("0|[0-9]{17,18}")
+                ? ResolvedPath.literal(Long.parseLong(at), EntryPath.of(directory))
                 : SnapshotVersion.find(namespace, mount != null ? mount : where.config().mount(),
                         path == null ? "/" : path, 0, at,
                         "pass the snapshot's directory with --path (nokv snapshot list shows it)");
         for (String exported : mounts) {
             OwnedReport.ofExport(terminal, namespace, exported,
-                    namespace.lookupPath(exported, directory, true, version).inode(), version);
+                    namespace.lookupPath(exported, from.path().bytes(), true, from.version()).inode(), from.version());
         }
         long[] names = {0};
-        Trees.export(namespace, mounts, directory, version, node -> {
+        Trees.export(namespace, mounts, from.path().bytes(), from.version(), node -> {
             next.accept(node);
             names[0]++;
         });

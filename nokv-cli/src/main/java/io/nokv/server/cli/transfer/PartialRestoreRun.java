@@ -2,8 +2,10 @@ package io.nokv.server.cli.transfer;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupMount;
 import io.nokv.server.backup.Restore;
@@ -66,10 +68,11 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
                 .hasNext();) {
             RestorePoint point = points.next();
             try (Database old = Restore.look(backups, point, DatabaseOptions.of(where.config()))) {
-                long version;
+                ResolvedPath from;
                 try {
-                    version = part.table != null
-                            ? old.namespace().resolveVersion(mount(), snapshot, null).version()
+                    from = part.table != null
+                            ? ResolvedPath.literal(old.namespace().resolveVersion(mount(), snapshot, null).version(),
+                                    EntryPath.of("/"))
                             : SnapshotVersion.find(old.namespace(), mount(), path(), 0, snapshot,
                                     "pass the snapshot's directory with --path");
                 } catch (CommandFailure e) {
@@ -77,8 +80,8 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
                     failure = e;
                     continue;
                 }
-                restore(new BackupMount(old, mount(), version),
-                        point.backup().created() + ", as of the snapshot at version " + version);
+                restore(new BackupMount(old, mount(), from.version()), from.path().bytes(),
+                        point.backup().created() + ", as of the snapshot at version " + from.version());
                 return;
             }
         }
@@ -94,9 +97,13 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
     }
 
     private void restore(BackupMount source, String moment) {
+        restore(source, NamespacePath.bytes(path()), moment);
+    }
+
+    /** @param fromPath the path at the source's version, which a snapshot's directory may have left since */
+    private void restore(BackupMount source, byte[] fromPath, String moment) {
         String into = part.toMount == null ? mount() : part.toMount;
         String to = part.to == null ? path() : part.to;
-        byte[] fromPath = NamespacePath.bytes(path());
         byte[] toPath = NamespacePath.bytes(to);
         try (OpenNamespace open = where.openOrCreate();
                 MountContents contents = MountContents.open(source.namespace(), mount(),

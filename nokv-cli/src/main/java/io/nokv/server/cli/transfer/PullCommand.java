@@ -4,6 +4,7 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.server.cli.namespace.SnapshotVersion;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -68,9 +69,9 @@ public final class PullCommand extends FolderCommand {
                         ContentOptions.DEFAULT.withS3(s3.settings()))) {
             Namespace namespace = open.namespace();
             String label = label();
-            long named = label == null ? 0 : SnapshotVersion.find(namespace, mount(), path(), 0, label);
-            long version = named == 0 ? namespace.readVersion() : named;
-            long directory = namespace.lookupPath(mount(), path.bytes(), true, version).inode();
+            ResolvedPath named = SnapshotVersion.locate(namespace, mount(), path(), label);
+            long version = named.version() == 0 ? namespace.readVersion() : named.version();
+            long directory = namespace.lookupPath(mount(), named.path().bytes(), true, version).inode();
             Dataset dataset = new Dataset(contents, path);
             if (!dryRun) {
                 Files.createDirectories(Path.of(folder));

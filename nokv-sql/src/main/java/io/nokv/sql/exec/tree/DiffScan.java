@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.TableFunction.DiffRow;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.scan.Source;
 import java.util.function.LongConsumer;
 
@@ -25,7 +26,8 @@ final class DiffScan implements Source {
         long from = FunctionScans.number(a[1], "from_version");
         NamespaceView to = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        return new DiffScan(x.namespace().diff(path.mount(), path.directory(to).inode(), x.views().at(from).version(),
+        return new DiffScan(x.namespace().diff(path.mount(), SnapshotPaths.of(x).directory(path, to).inode(),
+                x.views().at(from).version(),
                 to.version(), charging(x)), path.base());
     }
 

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PathRollback;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
@@ -19,6 +20,7 @@ import io.nokv.sql.catalog.DraftColumns.PathDiffRow;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.scan.Source;
 import java.util.List;
 import java.util.Locale;
@@ -47,12 +49,12 @@ final class DraftFunctions {
 
     /** @param a path, to_path, from_version, to_version */
     static Source treeDiff(Execution x, Object[] a) {
-        return diff(x, tree(path(x, a[0]), x.views().ofSnapshot(a[2])),
-                tree(path(x, a[1]), x.views().ofSnapshot(a[3])));
+        return diff(x, tree(x, path(x, a[0]), x.views().ofSnapshot(a[2])),
+                tree(x, path(x, a[1]), x.views().ofSnapshot(a[3])));
     }
 
-    private static TreeRef tree(NamespacePath path, NamespaceView view) {
-        return new TreeRef(path.mount(), path.directory(view).inode(), view.version());
+    private static TreeRef tree(Execution x, NamespacePath path, NamespaceView view) {
+        return new TreeRef(path.mount(), SnapshotPaths.of(x).directory(path, view).inode(), view.version());
     }
 
     /** @param a path, version */
@@ -80,8 +82,13 @@ final class DraftFunctions {
     /** @param a path, version */
     static RollbackResult rollback(Execution x, Object[] a) {
         NamespacePath path = path(x, a[0]);
-        return x.namespace().rollback(path.mount(), NameEscapes.unescape(path.path()),
-                FunctionScans.number(a[1], "version"), _ -> x.tick());
+        long version = FunctionScans.number(a[1], "version");
+        NamespacePath former = SnapshotPaths.of(x).recorded(path, version);
+        byte[] bytes = NameEscapes.unescape(path.path());
+        return former == null
+                ? x.namespace().rollback(path.mount(), bytes, version, _ -> x.tick())
+                : PathRollback.run(x.namespace(), path.mount(), bytes, NameEscapes.unescape(former.path()), version,
+                        _ -> x.tick());
     }
 
     /** @param a path, to_path, version */
@@ -92,7 +99,7 @@ final class DraftFunctions {
             throw new NamespaceException(Reason.CROSS_MOUNT,
                     "cannot create a draft of " + origin + " at " + to + ": they are in different mounts");
         }
-        TreeRef from = tree(origin, x.views().ofSnapshot(a[2]));
+        TreeRef from = tree(x, origin, x.views().ofSnapshot(a[2]));
         return row(x, x.namespace().drafts().create(from.mount(), from.directory(), from.version(),
                 to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick()));
     }
@@ -149,6 +156,14 @@ final class DraftFunctions {
                     + result.conflicts().stream().limit(CONFLICTS_IN_MESSAGE).map(MergeConflict::toString)
                             .collect(Collectors.joining(", "))
                     + "; DRAFT_CONFLICTS lists all, and winner => 'DRAFT' or 'ORIGIN' decides them");
+        }
+        long duplicates = result.conflicts().stream().filter(MergeConflict::isDuplicated).count();
+        if (duplicates > 0) {
+            x.terms().session().warn("the merge has left " + duplicates + (duplicates == 1 ? " entry" : " entries")
+                    + " in two places of the origin: "
+                    + result.conflicts().stream().flatMap(one -> one.duplicateWarning().stream())
+                            .limit(CONFLICTS_IN_MESSAGE).collect(Collectors.joining(", "))
+                    + "; remove the copies that you do not want");
         }
         return result;
     }

@@ -14,7 +14,7 @@ import io.nokv.sql.catalog.TableFunction.DuRow;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
-import io.nokv.sql.exec.SelectedPaths;
+import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.scan.CountSource;
 import io.nokv.sql.exec.scan.Source;
 import io.nokv.sql.expr.Values;
@@ -115,7 +115,7 @@ final class DuScan implements Source {
         }
         NamespaceView view = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        Entry root = SelectedPaths.of(x).directory(path, view);
+        Entry root = SnapshotPaths.of(x).directory(path, view);
         if (depth > 0) {
             return new DuScan(x, view, path, root, depth);
         }

@@ -22,7 +22,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.SelectedPaths;
+import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
@@ -155,7 +155,7 @@ public final class FunctionScans {
         if (a[0] != null) {
             NamespacePath path = NamespacePath.parse((String) a[0], x.mount());
             mount = path.mount();
-            parent = SelectedPaths.of(x).directory(path, view).inode();
+            parent = SnapshotPaths.of(x).directory(path, view).inode();
         } else if (mount == null && a[2] == null) {
             throw SqlState.NULL_NOT_ALLOWED.failure("the path argument of READDIRPLUS must not be NULL");
         } else {
@@ -364,7 +364,8 @@ public final class FunctionScans {
                     "cannot clone " + path + " to " + to + ": they are in different mounts");
         }
         NamespaceView view = x.views().ofSnapshot(a[2]);
-        return x.namespace().cloneSubtree(path.mount(), path.directory(view).inode(), view.version(),
+        return x.namespace().cloneSubtree(path.mount(), SnapshotPaths.of(x).directory(path, view).inode(),
+                view.version(),
                 to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick());
     }
 }

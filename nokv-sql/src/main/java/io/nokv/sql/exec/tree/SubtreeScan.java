@@ -14,7 +14,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.SelectedPaths;
+import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.column.BlockConditions;
@@ -50,7 +50,7 @@ public final class SubtreeScan implements Operator {
             Object[] values = FunctionScans.values(arguments, x);
             NamespaceView view = x.views().ofSnapshot(values[2]);
             NamespacePath path = NamespacePath.parse(FunctionScans.path(values[0]), x.mount());
-            Entry root = SelectedPaths.of(x).directory(path, view);
+            Entry root = SnapshotPaths.of(x).directory(path, view);
             long depth = values[1] == null ? 0 : FunctionScans.number(values[1], "max_depth");
             if (depth < 0) {
                 throw SqlState.INVALID_PARAMETER.failure("max_depth must not be negative: " + depth);
