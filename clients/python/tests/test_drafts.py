@@ -75,3 +75,10 @@ class DraftTest(MountCase):
         client.drop_draft("/work")
         self.assertEqual(([], False), (client.drafts(), client.exists("/work")))
         self.assertReason("NOT_FOUND", client.draft, "/ds")
+
+    def test_a_merge_reports_a_file_that_it_leaves_in_two_places(self):
+        self.client.create_draft("/ds", "/work")
+        self.client.rename("/work/a", "/work/x")
+        self.client.rename("/ds/a", "/ds/y")
+        conflict, = self.client.merge("/work", winner="origin").conflicts
+        self.assertEqual(("x", "y", True), (conflict.path_in_draft, conflict.path_in_origin, conflict.duplicated))

@@ -1,7 +1,10 @@
 """The cursors of watches."""
 
+import dataclasses
+import importlib.util
 import json
 import pickle
+import unittest
 
 import nokv
 from support import CLIENT, Case
@@ -19,3 +22,13 @@ class CursorTest(Case):
             with CLIENT.watch(self.top, cursor=cursor) as resumed:
                 self.assertEqual(event, resumed.poll(120))
         self.assertReason("WATCH_EXPIRED", CLIENT.watch, self.top, cursor=nokv.Cursor(start, start.database_id + 1))
+
+    @unittest.skipUnless(importlib.util.find_spec("yaml"), "needs PyYAML")
+    def test_yaml_writes_a_cursor_as_a_number(self):
+        with CLIENT.watch(self.top) as watch:
+            CLIENT.mkdir(self.top + "/d")
+            event = watch.poll(120)
+        yaml = importlib.import_module("yaml")
+        for dump in (yaml.safe_dump, yaml.dump):
+            for state in ({"cursor": watch.cursor}, dataclasses.asdict(event)):
+                self.assertEqual(state, yaml.safe_load(dump(state)))

@@ -9,15 +9,27 @@ from typing import Any
 
 from fsspec.spec import AbstractFileSystem
 
+from nokv.errors import NokvError
+
 # Brackets around one ordinary character, as in "a[1].txt", are of no use in a pattern.
 _WILDCARD = re.compile(r"[*?]|\[(\[|[^/\]]{2,})\]|\[!?\][^/]*\]")
+
+
+def _exists(filesystem: AbstractFileSystem, path: str) -> bool:
+    try:
+        return bool(filesystem.lexists(path))
+    except NokvError as error:
+        # A label does not cover a wildcard above its directories. For an unknown label, the parent fails too.
+        if error.reason != "SNAPSHOT_NOT_FOUND" or path.count("/") < 2 or not filesystem.lexists(posixpath.dirname(path)):
+            raise
+        return False
 
 
 def split(filesystem: AbstractFileSystem, path: str) -> tuple[str, str]:
     """Splits an absolute path before the first name that has wildcard characters and does not exist."""
     names = path.split("/")
     for index, name in enumerate(names):
-        if has_magic(name) and not filesystem.lexists("/".join(names[:index + 1])):
+        if has_magic(name) and not _exists(filesystem, "/".join(names[:index + 1])):
             return "/".join(names[:index]), "/" + "/".join(names[index:])
     return path, ""
 

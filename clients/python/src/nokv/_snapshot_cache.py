@@ -35,14 +35,15 @@ _values = operator.attrgetter(*_FIELDS)
 class ListedVersion:
     """The cached entries of one version that were listed under one name, such as /ml@v1. Entries are serialized, which saves memory."""
 
-    def __init__(self, cache: SnapshotCache, client: Client, name: str, path: str, version: int) -> None:
-        """`path` is a listed path in the mount, at which `name` means `version`."""
+    def __init__(self, cache: SnapshotCache, client: Client, name: str, path: str, former: str, version: int) -> None:
+        """`path` is a listed path in the mount, at which `name` means the path `former` of `version`."""
         self.client = client
         self.version = version
         self.bytes = 0
         self._cache = cache
         self._name = name
         self._path = path
+        self._former = former
         self._entries: dict[str, bytes] = {}
         self._contents: dict[int, bytes] = {}
         self._xattrs: dict[int, dict[str, bytes]] = {}
@@ -56,8 +57,8 @@ class ListedVersion:
 
     def _read_label(self) -> set[tuple[int, int]] | None:
         """Returns the root and version of each snapshot that the name can mean, or None if it no longer means this version."""
-        resolved = self.client.resolve_version(self._name, self._path)
-        if resolved.version != self.version:
+        resolved = self.client._resolve_path(self._name, self._path)
+        if resolved.version != self.version or resolved.path != self._former or resolved.children:
             return None
         if resolved.snapshot is None or resolved.snapshot.fixed or resolved.snapshot.label != self._name:
             return set()
@@ -153,7 +154,7 @@ class SnapshotCache:
 
     def __init__(self, max_bytes: int) -> None:
         self._max_bytes = max_bytes
-        self._versions: dict[tuple[str, int], ListedVersion] = {}
+        self._versions: dict[tuple[str, int, str, str], ListedVersion] = {}
         self._misses: dict[tuple[str, int], int] = {}
         self._next_pages: dict[tuple[str, int], bytes] = {}  # The name after which the listing of each directory continues.
 
@@ -167,19 +168,23 @@ class SnapshotCache:
                     used -= listed.bytes
         return used < self._max_bytes
 
-    def begin(self, client: Client, path: str, top: Entry) -> ListedVersion | None:
-        """Returns the cache for a listing of the directory `top`, or None if its path names no snapshot."""
+    def begin(self, client: Client, path: str, former: str, top: Entry) -> ListedVersion | None:
+        """Returns the cache for a listing of `top`, whose path in the snapshot is `former`, or None if `path` names no snapshot."""
         first, _, rest = path[1:].partition("/")
         name = first.partition("@")[2]
         if not name or not self._max_bytes:
             return None
-        key = (f"/{first}/", top.read_version)
+        # Each new path of a renamed directory is validated by itself, because the directory can be renamed again.
+        now, then = ("/" + rest).split("/"), former.split("/")
+        while now and then and now[-1] == then[-1]:
+            del now[-1], then[-1]
+        key = (f"/{first}/", top.read_version, "/".join(now), "/".join(then))
         listed = self._versions.get(key)
         if listed is None or not listed.is_valid():
             for other, earlier in self._versions.copy().items():
                 if other[0] == key[0]:
                     earlier.expires = 0.0  # The label may have moved to the new version.
-            listed = self._versions[key] = ListedVersion(self, client, name, "/" + rest, top.read_version)
+            listed = self._versions[key] = ListedVersion(self, client, name, "/" + rest, former, top.read_version)
         listed.add_top(path, top)
         return listed
 
@@ -193,7 +198,7 @@ class SnapshotCache:
                 self._versions.pop(key, None)
         return None
 
-    def missed(self, client: Client, path: str, version: int) -> None:
+    def missed(self, client: Client, path: str, former: str, version: int) -> None:
         """Counts the read of an uncached file, and lists a page of its directory after every few.
 
         A spawned worker, or a job that reads the paths of a manifest, then needs no listing of its own.
@@ -205,11 +210,11 @@ class SnapshotCache:
         misses = self._misses[key] = self._misses.get(key, 0) + 1
         if misses % _MISSES_PER_PAGE or not self._max_bytes:
             return
-        inner = "/" + directory[1:].partition("/")[2]
+        inner = former.rpartition("/")[0] or "/"
         # The user may read the file without the right to list its directory.
         with contextlib.suppress(PermissionDenied):
             top = client.stat(following(inner), version=version)
-            listed = self.begin(client, directory, top)
+            listed = self.begin(client, directory, inner, top)
             if listed is None or not self.has_room(listed):
                 return
             request = pb.ReadDirRequest(mount=client.mount, limit=PAGE, version=version)

@@ -11,7 +11,6 @@ from typing import Callable, Concatenate, Iterable, Iterator, ParamSpec, Sequenc
 from nokv import steps
 from nokv._calls import PAGE, batches, millis
 from nokv._connection import Connection
-from nokv._lookups import LookupCalls
 from nokv._wire import Tls
 from nokv.admin import AdminCalls
 from nokv.drafts import DraftCalls
@@ -47,7 +46,7 @@ def content_steps(path: PathLike, content: Content, when: Sequence[Condition] = 
     return [first, *rest] + ([steps.set_checksum(path, content.checksum)] if rest and content.checksum else [])
 
 
-class Client(LookupCalls, DraftCalls, AdminCalls, SessionCalls, JournalCalls):
+class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls):
     """A mount of a NoKV server or cluster. Thread-safe, picklable, and usable after a fork; create one for the whole program.
 
     `servers` is "HOST[:PORT],..." or a list. A call is retried, on the next server if necessary, for `timeout` seconds. A change is

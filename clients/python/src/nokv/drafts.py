@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections import deque
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Iterator, Literal
 
 from nokv._connection import Repeat
@@ -37,12 +37,17 @@ class PathConflict:
     """A relative path that both sides changed differently. `draft` and `origin` are "created", "removed", "renamed" or "changed".
 
     `changed_path` is the first changed path below a directory that the other side removed or renamed, and otherwise `path`.
+    For an entry that the draft has moved or removed, `path_in_draft` and `path_in_origin` say where each side has it. `duplicated`
+    means that the origin has won, and now has the entry at both.
     """
 
     path: str
     draft: str
     origin: str
     changed_path: str
+    path_in_draft: str | None = field(default=None, compare=False)
+    path_in_origin: str | None = field(default=None, compare=False)
+    duplicated: bool = field(default=False, compare=False)
 
 
 @dataclass(frozen=True)
@@ -67,7 +72,7 @@ class DraftCalls(TreeCalls):
     def create_draft(self, origin: PathLike, destination: str | bytes, *, version: int = 0) -> Draft:
         """Clones a tree as `clone` does, and remembers its origin for `merge`."""
         parent, name = posixpath.split(encode(destination).rstrip(b"/"))
-        request = pb.CloneSubtreeRequest(mount=self.mount, directory=self._inode(origin, version), version=version,
+        request = pb.CloneSubtreeRequest(mount=self.mount, directory=self._tree_at(origin, version), version=version,
                                          to_parent=self._inode(parent), to_name=name)
         last = deque(self._stream("CreateDraft", request, pb.CreateDraftResponse, Repeat.NEVER), maxlen=1)
         if not last or not last[0].HasField("draft"):
@@ -118,7 +123,8 @@ class DraftCalls(TreeCalls):
         last = None
         for last in self._stream("MergeDraft", request, pb.MergeDraftResponse, Repeat.NEVER):
             conflicts.extend(PathConflict(decode(found.path), enum_name(pb.SnapshotDifference.Kind, found.draft),
-                                          enum_name(pb.SnapshotDifference.Kind, found.origin), decode(found.changed_path))
+                                          enum_name(pb.SnapshotDifference.Kind, found.origin), decode(found.changed_path),
+                                          decode(found.path_in_draft) or None, decode(found.path_in_origin) or None, found.duplicated)
                              for found in last.conflicts)
         if last is None or not last.done:
             raise UnknownOutcome("UNKNOWN_OUTCOME", f"the merge of draft {request.draft} has ended without a result")

@@ -28,6 +28,7 @@ from nokv.blobs import BlobStore, BlobStores, ContentReader, FsspecBlobStore
 from nokv.client import Client
 from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError, NotADirectory, NotFound
 from nokv.model import Content, Entry, following
+from nokv.trees import ResolvedPath
 
 _SCHEME = "nokv://"
 # The memory of a download, with its read-ahead.
@@ -120,16 +121,20 @@ class NokvFileSystem(AbstractFileSystem):
 
     def _split(self, path: str) -> tuple[Client, str, int]:
         """Returns the client of the mount, the path in the mount, and the version."""
+        client, resolved = self._resolve(path)
+        return client, resolved.path, resolved.version
+
+    def _resolve(self, path: str) -> tuple[Client, ResolvedPath]:
         first, _, rest = self._strip_protocol(path)[1:].partition("/")
         mount, at, snapshot = first.partition("@")
         if not mount:
             raise NokvError("INVALID_ARGUMENT", f"path {path!r} names no mount; expected /MOUNT[@SNAPSHOT]/PATH")
         client = self._client.with_mount(mount)
         if not at:
-            return client, "/" + rest, 0
+            return client, ResolvedPath(0, "/" + rest)
         if snapshot.isascii() and snapshot.isdigit() and len(snapshot) == 18 and int(snapshot) > 0:
-            return client, "/" + rest, int(snapshot)  # No label can hide a full version number, so it needs no call.
-        return client, "/" + rest, client.resolve_version(snapshot, "/" + rest).version
+            return client, ResolvedPath(int(snapshot), "/" + rest)  # No label can hide a full version number, so it needs no call.
+        return client, client._resolve_path(snapshot, "/" + rest)
 
     def _writable(self, path: str) -> tuple[Client, str]:
         client, inner, version = self._split(path)
@@ -150,7 +155,7 @@ class NokvFileSystem(AbstractFileSystem):
         except NotADirectory as error:
             raise NotFound("NOT_FOUND", error.message) from None
         if version and entry.content is not None:
-            self._listed.missed(client, name, version)
+            self._listed.missed(client, name, inner, version)
         return client, entry
 
     @staticmethod
@@ -198,24 +203,28 @@ class NokvFileSystem(AbstractFileSystem):
         return listed if detail else [details["name"] for details in listed]
 
     def _list(self, name: str) -> list[dict[str, Any]]:
-        client, inner, version = self._split(name)
+        client, resolved = self._resolve(name)
+        if resolved.children:
+            return [self.info(f"{name}/{child}") for child in resolved.children]
+        inner, version = resolved.path, resolved.version
         try:
             entries = list(client.listdir(inner, version=version))
         except NotADirectory:
             return [self.info(name)]
-        cache = self._listed.begin(client, name, client.stat(following(inner), version=version)) if version else None
+        cache = self._listed.begin(client, name, inner, client.stat(following(inner), version=version)) if version else None
         if cache is not None:
             cache.load_contents(entries)
             cache.add(name, entries)
         return [self._details(f"{name}/{entry.name}", entry) for entry in entries]
 
-    def _walk_mounts(self, maxdepth: int | None, topdown: bool, on_error: Any, detail: bool) -> Iterator[tuple[str, Any, Any]]:
-        mounts = {details["name"][1:]: details for details in self._mounts()}
-        listed: tuple[str, Any, Any] = ("/", mounts, {}) if detail else ("/", list(mounts), [])
+    def _walk_each(self, name: str, maxdepth: int | None, topdown: bool, on_error: Any, detail: bool) -> Iterator[tuple[str, Any, Any]]:
+        """Walks a directory whose entries have versions of their own: the list of mounts, or an ancestor of a label's directories."""
+        children = {details["name"].rpartition("/")[2]: details for details in self.ls(name)}
+        listed: tuple[str, Any, Any] = (name, children, {}) if detail else (name, list(children), [])
         if topdown:
             yield listed
-        for mount in list(listed[1]) if maxdepth is None or maxdepth > 1 else ():
-            yield from self.walk("/" + mount, maxdepth and maxdepth - 1, topdown, on_error, detail)
+        for child in list(listed[1]) if maxdepth is None or maxdepth > 1 else ():
+            yield from self.walk(f"{name.rstrip('/')}/{child}", maxdepth and maxdepth - 1, topdown, on_error, detail)
         if not topdown:
             yield listed
 
@@ -223,8 +232,9 @@ class NokvFileSystem(AbstractFileSystem):
              **_: Any) -> Iterator[tuple[str, Any, Any]]:
         """Walks a tree at one version. A directory that cannot be read is an error, unless a function in `on_error` accepts it."""
         name = self._strip_protocol(path)
-        if name == "/":
-            yield from self._walk_mounts(maxdepth, topdown, on_error, detail)
+        resolved = None if name == "/" else self._resolve(name)[1]
+        if resolved is None or resolved.children:
+            yield from self._walk_each(name, maxdepth, topdown, on_error, detail)
             return
         try:
             client, top = self._stat(path)
@@ -237,7 +247,7 @@ class NokvFileSystem(AbstractFileSystem):
         if not top.is_directory:
             yield (name, {}, {"": self._details(name, top)}) if detail else (name, [], [""])
             return
-        cache = self._listed.begin(client, name, top)
+        cache = self._listed.begin(client, name, resolved.path, top)
         listings = TreeListings(client, top.read_version, maxdepth, None if cache is None else cache.load_contents)
         pending: list[tuple[str, int, int, tuple[str, Any, Any] | None]] = [("", top.inode, 1, None)]
         while pending:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
+import importlib
 from dataclasses import dataclass, field, replace
 from typing import Any, Iterable, Literal, Mapping, Union
 
@@ -255,9 +258,21 @@ class Cursor(int):
     database_id: int
 
     def __new__(cls, position: int, database_id: int = 0) -> Cursor:
+        _register_with_yaml()
         cursor = super().__new__(cls, position)
         cursor.database_id = database_id
         return cursor
+
+
+@functools.lru_cache(maxsize=None)
+def _register_with_yaml() -> None:
+    """Makes the installed YAML libraries write a cursor as a number. They select a representer by the exact type of a value."""
+    for module in ("yaml.representer", "ruamel.yaml.representer"):
+        with contextlib.suppress(ImportError):
+            classes = [importlib.import_module(module).SafeRepresenter]
+            for representer in classes:
+                classes += representer.__subclasses__()
+                representer.yaml_representers.setdefault(Cursor, lambda dumper, cursor: dumper.represent_data(int(cursor)))
 
 
 @dataclass(frozen=True)

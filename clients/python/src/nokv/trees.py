@@ -7,15 +7,16 @@ import getpass
 import posixpath
 from collections import deque
 from dataclasses import dataclass
+from itertools import islice
 from typing import Iterator, Literal
 
 from google.protobuf.message import Message
 
 from nokv import steps
-from nokv._calls import Calls, millis
+from nokv._calls import PAGE, millis
 from nokv._connection import Repeat
-from nokv._lookups import ROOT_INODE
-from nokv.errors import NokvError, NotFound, UnknownOutcome
+from nokv._lookups import ROOT_INODE, LookupCalls
+from nokv.errors import ConditionFailed, NokvError, NotFound, UnknownOutcome
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.model import Entry, Path, PathLike, ResolvedVersion, Snapshot, decode, encode, enum_name, path_message
 
@@ -80,6 +81,16 @@ class Removed:
     removed_ns: int
 
 
+@dataclass(frozen=True)
+class ResolvedPath:
+    """The version and the path to read. A path above the directories of a label has the `children` that lead to them."""
+
+    version: int
+    path: str
+    snapshot: Snapshot | None = None
+    children: tuple[str, ...] = ()
+
+
 def _local_user() -> str:
     try:
         return getpass.getuser()
@@ -87,7 +98,7 @@ def _local_user() -> str:
         return ""
 
 
-class TreeCalls(Calls):
+class TreeCalls(LookupCalls):
     """A group of the methods of `Client`."""
 
     def snapshot(self, path: PathLike = "/", label: str = "", *, ttl: float = 0.0, keep_existing: bool = False,
@@ -128,6 +139,29 @@ class TreeCalls(Calls):
                 raise
             return self._resolve_without_path(name)
         return ResolvedVersion(response.version, Snapshot.parse(response.snapshot) if response.HasField("snapshot") else None)
+
+    def _resolve_path(self, name: str, path: str) -> ResolvedPath:
+        """Works like `resolve_version` for a caller that goes on to read the path."""
+        request = pb.ResolveVersionRequest(mount=self.mount, name=name, path=path_message(path), resolve_path=True)
+        try:
+            response = self._call("ResolveVersion", request, pb.ResolveVersionResponse)
+        except NokvError as error:
+            if error.reason != "UNSUPPORTED":
+                raise
+            resolved = self._resolve_without_path(name)
+            return ResolvedPath(resolved.version, path, resolved.snapshot)
+        return ResolvedPath(response.version, decode(response.path) or path,
+                            Snapshot.parse(response.snapshot) if response.HasField("snapshot") else None,
+                            tuple(map(decode, response.children)))
+
+    def _tree_at(self, path: PathLike, version: int) -> int:
+        """Returns the inode of a path at a version. A path that did not exist then may be the new one of a snapshot's directory."""
+        try:
+            return self._inode(path, version)
+        except NotFound as error:
+            if error.reason != "NOT_FOUND" or not version or isinstance(path, Path):
+                raise
+        return self._inode(self._resolve_path(str(version), decode(encode(path))).path, version)
 
     def _resolve_without_path(self, name: str) -> ResolvedVersion:
         """Resolves a name for a server of release 0.4.0 or earlier, as the clients of those releases do."""
@@ -212,7 +246,7 @@ class TreeCalls(Calls):
     def diff(self, path: PathLike, before: int, after: int = 0) -> Iterator[Difference]:
         """Yields the differences of a tree between two versions, by inode. If `path` has another directory at `after`, it is `diff_trees`."""
         after = after or self.read_version()
-        directory = self._inode(path, before)
+        directory = self._tree_at(path, before)
         if self._inode_if_present(path, after) not in (directory, None):
             yield from self.diff_trees(path, before=before, after=after)
             return
@@ -224,8 +258,8 @@ class TreeCalls(Calls):
         latest = 0 if before and after else self.read_version()
         before, after = before or latest, after or latest
         request = pb.DiffTreesRequest(
-            before=pb.TreeVersion(mount=self.mount, directory=self._inode(path, before), version=before),
-            after=pb.TreeVersion(mount=self.mount, directory=self._inode(path if to_path is None else to_path, after), version=after))
+            before=pb.TreeVersion(mount=self.mount, directory=self._tree_at(path, before), version=before),
+            after=pb.TreeVersion(mount=self.mount, directory=self._tree_at(path if to_path is None else to_path, after), version=after))
         return self._differences(self._stream("DiffTrees", request, pb.SnapshotDiffResponse), before, after)
 
     def rollback(self, path: str | bytes, version: int) -> RolledBack:
@@ -244,25 +278,57 @@ class TreeCalls(Calls):
 
         If the directory of that version has been replaced or renamed, this is a `rollback`, which changes only what is at `path`.
         """
-        directory, present = self._inode(path, version), self._inode_if_present(path)
-        if present not in (directory, None):
-            by_path = pb.RollbackRequest(mount=self.mount, inode=directory, version=version, directory=present)
-            return Restored(self._rollback(by_path).changes, 0)
-        if present is None and self._is_outside_trash(directory):
-            if isinstance(path, Path):
-                raise NotFound("NOT_FOUND", f"the directory at {path!r} has been renamed; pass an absolute path to roll that path back")
-            return Restored(self.rollback(path, version).changes, 0)
+        missing_files = _MISSING_FILES[missing]
+        directory, present = self._tree_at(path, version), self._inode_if_present(path)
+        if present != directory and (present is not None or self._is_outside_trash(directory)):
+            return self._restore_by_path(path, version, directory, present, missing)
         request = pb.RestoreSubtreeRequest(mount=self.mount, directory=directory, version=version,
-                                           missing_files=_MISSING_FILES[missing], from_itself=from_itself)
+                                           missing_files=missing_files, from_itself=from_itself)
         last = deque(self._stream("RestoreSubtree", request, pb.RestoreSubtreeResponse, Repeat.NEVER), maxlen=1)
         if not last or not last[0].done:
             raise UnknownOutcome("UNKNOWN_OUTCOME", f"the restore of {path!r} has ended without a result")
         return Restored(last[0].changes, last[0].missing)
 
+    def _restore_by_path(self, path: PathLike, version: int, directory: int, present: int | None, missing: str) -> Restored:
+        if present is not None:
+            request = pb.RollbackRequest(mount=self.mount, inode=directory, version=version, directory=present)
+        elif isinstance(path, Path):
+            raise NotFound("NOT_FOUND", f"the directory at {path!r} has been renamed; pass an absolute path to roll that path back")
+        else:
+            request = pb.RollbackRequest(mount=self.mount, path=b"/" + encode(path).lstrip(b"/"), version=version)
+        lost = []
+        for name in self._missing_files(directory, version, present):
+            if missing == "fail":
+                raise NotFound("NOT_FOUND", f"cannot restore {name!r} in {path!r}: it has been deleted and had no content reference; "
+                                            "pass missing='skip' or missing='recreate'")
+            lost.append(name)
+        done = self._rollback(request)
+        if missing != "skip" or not lost:
+            return Restored(done.changes, len(lost))
+        top = present or self._inode(path, done.commit_version)
+        for name in lost:
+            file = Path(name, top, symlinks="none")
+            with contextlib.suppress(ConditionFailed, NotFound):  # Another client has changed the file since the rollback.
+                self.apply(steps.unlink(file, when=[steps.unchanged(self.stat(file, version=done.commit_version))]))
+        return Restored(done.changes - len(lost), len(lost))
+
+    def _missing_files(self, directory: int, version: int, present: int | None) -> Iterator[str]:
+        """Yields the relative paths of the deleted files without content references that a rollback would recreate."""
+        differences = (self.diff(Path(start=directory), version) if present is None
+                       else self.diff_trees(Path(start=directory), Path(start=present), before=version))
+        files = ((found.path_before, found.before.inode) for found in differences
+                 if found.path_before and found.before is not None and found.before.type == "file"
+                 and (found.kind == "removed" or {"size", "mtime", "content"}.intersection(found.changes)))
+        while page := list(islice(files, PAGE)):
+            inodes = [inode for _, inode in page]
+            for (name, _), entry, content in zip(page, self.stat_inodes(inodes), self.contents(inodes, version=version)):
+                if entry is None and content is not None and content.kind == "none":
+                    yield name
+
     def clone(self, source: PathLike, destination: str | bytes, *, version: int = 0) -> Entry:
         """Copies a tree as of a version to a new path, whose parent must exist. The copy shares the blobs, and appears atomically."""
         parent, name = posixpath.split(encode(destination).rstrip(b"/"))
-        request = pb.CloneSubtreeRequest(mount=self.mount, directory=self._inode(source, version), version=version,
+        request = pb.CloneSubtreeRequest(mount=self.mount, directory=self._tree_at(source, version), version=version,
                                          to_parent=self._inode(parent), to_name=name)
         last = deque(self._stream("CloneSubtree", request, pb.CloneSubtreeResponse, Repeat.NEVER), maxlen=1)
         if not last or not last[0].inode:
