@@ -153,15 +153,17 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
 
     @Override
     default MountRestore.Result restoreMount(String mount, MountRestore step) {
-        RestoreMountResponse response = connection().call(Rpc.RESTORE_MOUNT, WireRestores.request(mount, step));
+        RestoreMountResponse response = connection().callIfSupported(Rpc.RESTORE_MOUNT,
+                WireRestores.request(mount, step), "restoring this object requires a server of release 0.6.0 or later");
         return new MountRestore.Result(response.getNumber(), List.copyOf(response.getNamesList()));
     }
 
     @Override
     default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
-        return WireRestores.owned(connection().call(Rpc.LIST_OWNED_OBJECTS,
-                ListOwnedObjectsRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version)
-                        .build()));
+        return WireRestores.owned(connection().callIfSupported(
+                Rpc.LIST_OWNED_OBJECTS, ListOwnedObjectsRequest.newBuilder().setMount(mount).setDirectory(directory)
+                        .setVersion(version).build(),
+                "listing the objects of a mount requires a server of release 0.6.0 or later"));
     }
 
     @Override

@@ -148,6 +148,19 @@ final class ClientConnection {
         return call(rpc, null, request);
     }
 
+    /** Calls an RPC that an earlier server lacks, and fails with UNSUPPORTED and {@code requirement} there. */
+    <Q, R> R callIfSupported(Rpc<Q, R> rpc, Q request, String requirement) {
+        try {
+            return call(rpc, request);
+        } catch (NamespaceException e) {
+            // In a pipeline, an earlier server rejects an unknown call as an invalid argument.
+            throw e.reason() == Reason.INVALID_ARGUMENT
+                    && String.valueOf(e.getMessage()).contains("unknown to this server")
+                            ? new NamespaceException(Reason.UNSUPPORTED, requirement, e)
+                            : e;
+        }
+    }
+
     /** Sends a request that may be repeated, preferably to the leader of {@code to}, and waits for its response. */
     <Q, R> R call(Rpc<Q, R> rpc, @Nullable Destination to, Q request) {
         if (ClientLoops.isHere()) {

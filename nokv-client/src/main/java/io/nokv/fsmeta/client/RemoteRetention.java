@@ -1,7 +1,5 @@
 package io.nokv.fsmeta.client;
 
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.grpc.wire.Rpc;
@@ -33,26 +31,19 @@ record RemoteRetention(ClientConnection connection) implements SnapshotRetention
 
     @Override
     public List<Space> estimateSpace(String mount) {
-        return space(Rpc.ESTIMATE_SNAPSHOT_SPACE, mount);
+        return space(connection.call(Rpc.ESTIMATE_SNAPSHOT_SPACE,
+                ListSnapshotsRequest.newBuilder().setMount(mount).build()));
     }
 
     @Override
     public List<Space> measureBlobs(String mount) {
-        try {
-            return space(Rpc.MEASURE_SNAPSHOT_BLOBS, mount);
-        } catch (NamespaceException e) {
-            // In a pipeline, an earlier server rejects an unknown call as an invalid argument.
-            throw e.reason() == Reason.INVALID_ARGUMENT
-                    && String.valueOf(e.getMessage()).contains("unknown to this server")
-                            ? new NamespaceException(Reason.UNSUPPORTED,
-                                    "measuring blobs requires a server of release 0.5.0 or later", e)
-                            : e;
-        }
+        return space(connection.callIfSupported(Rpc.MEASURE_SNAPSHOT_BLOBS,
+                ListSnapshotsRequest.newBuilder().setMount(mount).build(),
+                "measuring blobs requires a server of release 0.5.0 or later"));
     }
 
-    private List<Space> space(Rpc<ListSnapshotsRequest, EstimateSnapshotSpaceResponse> rpc, String mount) {
-        return connection.call(rpc, ListSnapshotsRequest.newBuilder().setMount(mount).build())
-                .getSnapshotsList().stream()
+    private static List<Space> space(EstimateSnapshotSpaceResponse response) {
+        return response.getSnapshotsList().stream()
                 .map(one -> new Space(one.getRootInode(), one.getReadVersion(), one.getHeldBytes())).toList();
     }
 }
