@@ -78,6 +78,14 @@ class IncompleteListsTest {
     }
 
     @Test
+    void aDirectoryThatLsShowsAsEmptyIsEmptied() {
+        String listing = ".:\ntotal 4\ndrwxr-xr-x" + LS + "d\n\n./d:\n";
+        assertKept(target.sync(listing + "total 8\n"));
+        target.sync(listing + "total 0\n").expect(0);
+        assertEquals("d/", target.paths());
+    }
+
+    @Test
     void anErrorMessageOfFindIsNoPath() {
         assertKept(target.sync("./alpha\n./d\nfind: './d': Permission denied\n"));
     }
