@@ -107,6 +107,12 @@ final class RandomRequests {
             entry("Publish.rows", Arguments::small), entry("sequences", Arguments::small),
             entry("sequence_values", Arguments::small), entry("grantee", _ -> "public"), entry("privileges", _ -> 1),
             entry("creators", _ -> "public"),
+            entry("restored_inode", a -> a.oneIn(50) ? a.inode() : 0), entry("input", Arguments::label),
+            entry("tables", Arguments::small), entry("Check.bytes", Arguments::small), entry("fence", Arguments::value),
+            entry("file_end", Arguments::small), entry("reserve_table_ids", Arguments::small),
+            entry("query", _ -> "SELECT 1"), entry("ViewColumn.type", _ -> "int"), entry("readers", _ -> "public"),
+            entry("AddIndex.table", _ -> "files"), entry("IndexKey.column", _ -> "SIZE"),
+            entry("checked_draft", a -> a.oneIn(4) ? a.version() : 0),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}
