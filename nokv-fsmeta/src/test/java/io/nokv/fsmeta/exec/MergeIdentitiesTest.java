@@ -144,4 +144,15 @@ class MergeIdentitiesTest {
         run("/work", "rm a");
         assertEquals("[a]", conflicts());
     }
+
+    @Test
+    void aDirectoryOfTheLastMergeCanReplaceAnother() {
+        run("/ds", "put t/0");
+        createDraft(0);
+        run("/work", "put staged/1");
+        assertEquals("[]", conflicts());
+        run("/ds", "rm t, mv staged t");
+        run("/work", "put t/2");
+        assertEquals("[t]", conflicts());
+    }
 }

@@ -46,8 +46,8 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
 
     /** Returns whether one side has replaced a directory, and the other has changed it differently. */
     private boolean isOverwritten(String path) {
-        boolean isNewInOrigin = originAfterMerge.pathsOf(origin.inode(path)).isEmpty()
-                && originAtBase.pathsOf(origin.inode(path)).isEmpty();
+        boolean isNewInOrigin = originAfterMerge.inode(path) != origin.inode(path)
+                && originAtBase.inode(path) != origin.inode(path);
         return base.isDirectory(path) && draft.isDirectory(path) && origin.isDirectory(path)
                 && (draft.inode(path) != base.inode(path) || isNewInOrigin) && isChangedBelow(draft, path)
                 && isChangedBelow(origin, path) && TreeImage.paths(draft, origin).stream().anyMatch(

@@ -51,10 +51,11 @@ final class OriginHistory implements AutoCloseable {
         return was != null && contains(now, was.inode());
     }
 
-    /** Returns whether a directory was created in the origin, or moved into it, since the last merge. */
+    /** Returns whether a directory was created or got its name since the last merge. */
     boolean isNew(TreeNode directory) {
         return hasNewName(directory.inode())
-                && tops().stream().noneMatch(top -> contains(top.reader().reads(), directory.inode()));
+                && tops().stream().noneMatch(top -> contains(top.reader().reads(), directory.inode())
+                        && top.reader().inode(directory.inode()).key().equals(directory.key()));
     }
 
     private boolean contains(NamespaceReads reads, long directory) {
