@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.RowKey;
@@ -184,6 +186,12 @@ class DraftModelTest {
             try {
                 model.rollBack(server, disturbance());
                 model.checkRollback(server);
+            } catch (NamespaceException e) {
+                // The background collector can pass a version before the model's next check of the blobs.
+                if (e.reason() == Reason.VERSION_TOO_OLD && e.getMessage().contains("blobs")) {
+                    throw new AssertionError(DraftModel.BLOBS_RULE + " is broken", e);
+                }
+                throw e;
             } catch (Killed _) {
                 kill();
             }

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.Mutation;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -154,5 +155,17 @@ class MergeIdentitiesTest {
         run("/ds", "rm t, mv staged t");
         run("/work", "put t/2");
         assertEquals("[t]", conflicts());
+    }
+
+    @Test
+    void aChangeOfModeIsNoReplacement() {
+        run("/ds", "put a");
+        createDraft(0);
+        run("/work", "put t/0");
+        assertEquals("[]", conflicts());
+        t.fs.apply(new Mutation.SetAttr(MOUNT, t.inodeOf("/ds/t"), 0700, null, null, null, null, null, null));
+        run("/work", "put t/1");
+        t.expire();
+        assertEquals("[]", conflicts());
     }
 }

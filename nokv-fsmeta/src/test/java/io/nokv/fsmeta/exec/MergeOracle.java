@@ -76,7 +76,13 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
     private boolean mayConflict(MergeConflict conflict) {
         String path = path(conflict);
         if (isOfReplacement(conflict)) {
-            return isOverwritten(path) || (isEmptied(draft, path) && isEmptied(origin, path));
+            // Allowed: merged-directory-evidence
+            boolean isUncertain = originAtBase.inode(path) != origin.inode(path)
+                    && !origin.stamp(path).equals(originAfterMerge.stamp(path))
+                    && base.nodes().keySet().stream()
+                            .noneMatch(at -> base.get(at).parent() == base.inode(path) && !base.isDirectory(at)
+                                    && !isChanged(origin, at) && origin.stamp(at).equals(originAfterMerge.stamp(at)));
+            return isOverwritten(path) || isUncertain || (isEmptied(draft, path) && isEmptied(origin, path));
         } else if (conflict.pathInOrigin() != null && !path(conflict.pathInOrigin()).equals(path)) {
             return draft.inode(path) != base.inode(path) && isMovedInOrigin(path, path(conflict.pathInOrigin()));
         }

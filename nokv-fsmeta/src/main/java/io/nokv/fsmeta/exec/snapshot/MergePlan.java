@@ -184,7 +184,7 @@ final class MergePlan {
             contest(at);
         } else if (base != null && history != null && !isSettled) {
             Kind inSource = base.inode() != source.inode() ? Kind.CREATED : Kind.CHANGED;
-            Kind inTarget = history.isNew(target) ? Kind.CREATED : Kind.CHANGED;
+            Kind inTarget = isReplacedInTarget(at, target, history) ? Kind.CREATED : Kind.CHANGED;
             isSettled = inSource == Kind.CREATED || inTarget == Kind.CREATED;
             TreePath ofSource = isSettled ? firstDifference(at, base, source, changed) : null;
             TreePath ofTarget = ofSource == null ? null : firstDifference(at, base, target, ChangedEntries.UNKNOWN);
@@ -196,6 +196,20 @@ final class MergePlan {
         }
         levels.push(new Level(at, target, isSettled));
         mergeAttributes(at, target);
+    }
+
+    /** An entry of the base that has not moved shows that a directory has only had its permissions changed. */
+    private boolean isReplacedInTarget(Triple at, TreeNode target, OriginHistory origin) {
+        if (!origin.isNew(target)) {
+            return false;
+        } else if (origin.hasLastMerge()) {
+            return true;
+        }
+        // Any directory matches another, so it counts only if the attributes explain the change.
+        boolean hasOtherAttributes = !TreeNode.areEqual(at.pair.before(), target);
+        return !anyEntry(at, at.pair.before(), target,
+                pair -> survives(pair) && (hasOtherAttributes || !pair.hasDirectory())
+                        && !origin.hasNewName(Objects.requireNonNull(pair.after()).inode()));
     }
 
     /** Returns whether the source and the target have the same tree at a path, except for the times at which its files were written. */

@@ -33,7 +33,7 @@ final class OriginHistory implements AutoCloseable {
         this.mergedAt = draft.writtenAt();
     }
 
-    /** Returns whether an inode was created, renamed or linked since the draft's creation or last merge. */
+    /** Returns whether an inode may have been created, renamed or linked since the draft's creation or last merge. */
     boolean hasNewName(long inode) {
         return inode != origin && now.inode(inode).version() > mergedAt;
     }
@@ -51,11 +51,19 @@ final class OriginHistory implements AutoCloseable {
         return was != null && contains(now, was.inode());
     }
 
-    /** Returns whether a directory was created or got its name since the last merge. */
+    /**
+     * Returns whether a directory may have been created or renamed since the last merge. Once the version of that merge has expired, this includes
+     * a directory that the merge has written and whose permissions have changed since.
+     */
     boolean isNew(TreeNode directory) {
         return hasNewName(directory.inode())
                 && tops().stream().noneMatch(top -> contains(top.reader().reads(), directory.inode())
                         && top.reader().inode(directory.inode()).key().equals(directory.key()));
+    }
+
+    /** Returns whether the version of the last merge is readable, so that {@link #isNew} is exact. */
+    boolean hasLastMerge() {
+        return !tops().isEmpty() && tops().getFirst().reader().reads().view.version() == mergedAt;
     }
 
     private boolean contains(NamespaceReads reads, long directory) {
