@@ -1,5 +1,6 @@
 package io.nokv.hadoop;
 
+import io.nokv.content.FileOverwrite;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
@@ -65,22 +66,24 @@ final class EntryChanges {
         if (path.isRoot()) {
             throw new NamespaceException(Reason.ALREADY_EXISTS, "the path is the root directory of a mount");
         }
-        List<Operation> steps = new ArrayList<>();
         Change create = creation(path, FileType.FILE, mode, parentMode);
-        if (replace && keepsProtection) {
-            create = create.replacing();
-            if (mustExist) {
-                steps.add(new Query.LookupPath(mount, path.entry()));
+        FileOverwrite overwrite = new FileOverwrite(namespace, mount, path.entry());
+        return overwrite.commit(steps -> {
+            if (replace && keepsProtection) {
+                if (mustExist) {
+                    steps.add(new Query.LookupPath(mount, path.entry()));
+                }
+                overwrite.addCreation(steps, create);
+            } else {
+                if (replace) {
+                    Change unlink = Change.unlink(mount, path.entry());
+                    steps.add(mustExist ? unlink : unlink.allowingFailure());
+                }
+                steps.add(create);
             }
-        } else if (replace) {
-            Change unlink = Change.unlink(mount, path.entry());
-            steps.add(mustExist ? unlink : unlink.allowingFailure());
-        }
-        int creation = steps.size();
-        steps.add(create);
-        steps.add(new Mutation.WriteContent(mount, Mutation.resultOf(creation),
-                new ContentChange.Replace(MountContents.EMPTY)));
-        return namespace.transact(steps, null).get(creation + 1).entry().attributes();
+            steps.add(new Mutation.WriteContent(mount, Mutation.resultOf(steps.size() - 1),
+                    new ContentChange.Replace(MountContents.EMPTY)));
+        }).entry().attributes();
     }
 
     /**

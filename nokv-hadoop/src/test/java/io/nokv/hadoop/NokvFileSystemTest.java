@@ -513,4 +513,17 @@ class NokvFileSystemTest {
                 () -> TestDatabase.fileSystem(database.uri("admin:hunter2")));
         assertFalse(withPassword.getMessage().contains("hunter2"));
     }
+
+    @Test
+    void anOverwrittenFileKeepsItsProtectionUnlessTheCallerGivesAnother() throws IOException {
+        write("/private", "old");
+        files.setPermission(path("/private"), new FsPermission("640"));
+        files.setOwner(path("/private"), "54321", "54322");
+        write("/private", "new");
+        FileStatus status = files.getFileStatus(path("/private"));
+        assertEquals("rw-r----- 54321:54322",
+                status.getPermission() + " " + status.getOwner() + ":" + status.getGroup());
+        files.create(path("/private"), new FsPermission("600"), true, 4_096, (short) 1, 1 << 20, null).close();
+        assertEquals(new FsPermission("600"), files.getFileStatus(path("/private")).getPermission());
+    }
 }

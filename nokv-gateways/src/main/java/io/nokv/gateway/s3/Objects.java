@@ -1,6 +1,7 @@
 package io.nokv.gateway.s3;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.content.FileOverwrite;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
@@ -30,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Buckets and objects as directories and files of one mount. Every change is one transaction. Thread-safe for the gateway's own user; any other user gets an instance for each request. */
@@ -284,18 +285,18 @@ final class Objects {
             throw S3Error.INVALID_ARGUMENT.because("a key that ends in a slash is a folder and cannot have bytes");
         }
         try {
-            MutationResult last = transact(bucket, name, conditions, steps -> {
+            MutationResult last = transact(bucket, name, conditions, (steps, overwrite) -> {
                 steps.addAll(first);
                 EntryPath path = addPath(steps, bucket, name);
                 if (name.isFolder()) {
                     steps.add(Change.create(mount, path, DIRECTORY).creatingParents(DIRECTORY).allowingFailure());
                 } else {
-                    steps.add(Change.create(mount, path, FILE).creatingParents(DIRECTORY).replacing());
+                    overwrite.addCreation(steps, Change.create(mount, path, FILE).creatingParents(DIRECTORY));
                     long file = Mutation.resultOf(steps.size() - 1);
                     steps.addAll(MountContents.replace(mount, file, data.content()));
                     addXattrs(steps, file, described);
                 }
-            }).getLast();
+            });
             if (last.refusal() != null && (last.entry() == null || !last.entry().attributes().isDirectory())) {
                 throw new NamespaceException(last.refusal().reason(), last.refusal().message());
             }
@@ -348,7 +349,7 @@ final class Objects {
     void delete(String bucket, String key, Preconditions conditions) {
         ObjectKey name = ObjectKey.of(key);
         try {
-            transact(bucket, name, conditions, steps -> {
+            transact(bucket, name, conditions, (steps, _) -> {
                 List<FileName> names = name.names();
                 for (int length = names.size(); length > 0; length--) {
                     EntryPath path = EntryPath
@@ -377,10 +378,10 @@ final class Objects {
 
     /**
      * Runs a transaction under conditions. They are evaluated on a read of the object, and the transaction requires that the key still has the inode and
-     * version of that read, or still has no entry.
+     * version of that read, or still has no entry. Returns the result of the last step.
      */
-    private List<MutationResult> transact(String bucket, ObjectKey key, Preconditions conditions,
-            Consumer<List<Operation>> change) {
+    private MutationResult transact(String bucket, ObjectKey key, Preconditions conditions,
+            BiConsumer<List<Operation>, FileOverwrite> change) {
         EntryPath path = EntryPath.of(key.path(bucketName(bucket))).with(EntryPath.Symlinks.NONE);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             List<Operation> steps = new ArrayList<>();
@@ -401,9 +402,12 @@ final class Objects {
                 }
                 requirements(found).forEach(condition -> steps.add(new Query.Require(mount, condition.of(path))));
             }
-            change.accept(steps);
+            FileOverwrite overwrite = new FileOverwrite(namespace, mount, path);
             try {
-                return namespace.transact(steps, null);
+                return overwrite.commit(all -> {
+                    all.addAll(steps);
+                    change.accept(all, overwrite);
+                });
             } catch (NamespaceException e) {
                 if (e.reason() != Reason.CONDITION_FAILED) {
                     throw e;

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes single entries of a target directory, with the transactions and the deletions of a {@link TreeWriter}. Paths are {@link BytePaths}. */
 public final class TreeEdits {
     private static final int PAGE = 1_000;
+    /** The reasons for which an emptied directory stays. A server before release 0.6.0 rejects the condition itself. */
+    private static final Set<Reason> KEPT_DIRECTORY = Set.of(Reason.CONDITION_FAILED, Reason.NOT_EMPTY,
+            Reason.INVALID_ARGUMENT);
 
     private final WriteContext context;
     private final long top;
@@ -146,7 +150,7 @@ public final class TreeEdits {
                     removed.add(batch.get(i).getKey());
                     context.counters().addDeletion(BytePaths.shown(removed.getLast()));
                     context.counters().deleted.increment();
-                } else if (refusal.reason() != Reason.CONDITION_FAILED && refusal.reason() != Reason.NOT_EMPTY) {
+                } else if (!KEPT_DIRECTORY.contains(refusal.reason())) {
                     throw new NamespaceException(refusal.reason(), refusal.message());
                 }
             }
