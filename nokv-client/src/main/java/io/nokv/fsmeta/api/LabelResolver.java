@@ -117,7 +117,11 @@ public final class LabelResolver {
             return ResolvedPath.literal(number(name), path);
         }
         return above(candidates, path, true).or(() -> above(candidates, path, false))
-                .orElseThrow(() -> notCovered(mount, name, path));
+                .orElseThrow(() -> new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
+                        notCovered(mount, name, path).getMessage()
+                                + candidates.stream().map(SnapshotInfo::fixed).filter(Objects::nonNull).findFirst()
+                                        .map(fixed -> "; a fixed snapshot with this label has the path " + fixed.path())
+                                        .orElse("")));
     }
 
     /**

@@ -117,8 +117,8 @@ final class MergePlan {
     private void leave(Level level) {
         Triple at = level.at;
         if (level.hasCommonRemoval && level.hasNewName
-                && !anyEntry(at, at.pair.before(), at.pair.after(), MergePlan::survives)
-                && !anyEntry(at, at.pair.before(), at.target, MergePlan::survives)
+                && !anyEntry(at, at.pair.before(), at.pair.after(), MergePlan::survivesAsData)
+                && !anyEntry(at, at.pair.before(), at.target, MergePlan::survivesAsData)
                 && anyEntry(at, at.pair.after(), at.target, pair -> pair.before() == null)) {
             for (int i = 0; i < level.marks.size(); i++) {
                 List<?> list = results().get(i);
@@ -127,6 +127,12 @@ final class MergePlan {
             contest(at);
             conflict(at, Kind.CREATED, Kind.CREATED, at.pair.path(), true);
         }
+    }
+
+    /** Readers of tables skip names such as _SUCCESS and .crc, and a rewrite may leave those in place. */
+    private static boolean survivesAsData(Pair pair) {
+        byte first = Objects.requireNonNull(pair.name()).bytes()[0];
+        return first != '_' && first != '.' && survives(pair);
     }
 
     private static boolean survives(Pair pair) {
