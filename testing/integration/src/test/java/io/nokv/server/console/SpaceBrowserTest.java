@@ -151,7 +151,8 @@ class SpaceBrowserTest {
     @ValueSource(strings = {"root", "ada"})
     void theSqlPageListsUsersTablesAndCountsHiddenColumns(String user) throws Exception {
         root.write("CREATE VIEW " + user + "_view AS SELECT 1 AS n; GRANT SELECT ON " + user + "_view TO ada");
-        root.write("CREATE TABLE \"<b>" + user + "\" (id BIGINT PRIMARY KEY, \"<i>\" TEXT); INSERT INTO \"<b>" + user
+        root.write("CREATE TABLE \"<b>" + user
+                + "\" (id BIGINT PRIMARY KEY, \"<i>\" TEXT, \"user\" TEXT); INSERT INTO \"<b>" + user
                 + "\" VALUES (1, 'stored'); GRANT SELECT ON \"<b>" + user + "\" TO ada");
         root.write("CREATE TABLE IF NOT EXISTS ungranted (id BIGINT)");
         browser.look(1000, 700, "light");
@@ -161,6 +162,7 @@ class SpaceBrowserTest {
         assertEquals(user.equals("root"), browser.texts(".tables summary").contains("ungranted"));
         browser.click("[aria-label='Users’ tables'] summary", "<b>" + user);
         browser.await(".tables details[open] button", "<i>");
+        browser.await(".tables details[open] button", "\"user\"");
         browser.value("document.getElementById('editor').select()");
         browser.click(".tables details[open] button", "Insert a query");
         browser.press("Control+Enter");
