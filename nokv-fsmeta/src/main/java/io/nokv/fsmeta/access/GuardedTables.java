@@ -91,7 +91,7 @@ final class GuardedTables extends GuardedTableReader<TableWriter> implements Tab
 
     @Override
     public boolean hasChangedSince(StoredTable table, long version) {
-        requireAny(table, StoredTable.TRUNCATE);
+        requireAny(table, StoredTable.TRUNCATE | StoredTable.DELETE);
         return all.hasChangedSince(table, version);
     }
 

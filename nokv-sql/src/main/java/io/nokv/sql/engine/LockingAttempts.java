@@ -92,6 +92,9 @@ final class LockingAttempts {
                 throw SqlState.CANCELLED
                         .failure("the statement took longer than its limit of " + run.timeoutMillis() + " ms");
             }
+            if (inBlock && !context.isReadCommitted()) {
+                transaction.reads.requireCurrentCopies(run.plan(), txn);
+            }
             StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS,
                     context.isReadCommitted() ? transaction.exclusiveLocksLeft() : 0);
             try {

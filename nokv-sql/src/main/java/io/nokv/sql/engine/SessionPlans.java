@@ -167,7 +167,12 @@ final class SessionPlans {
                 return attempt.apply(plan);
             }
             try {
-                return context.using(plan.tables(), plans > 1, () -> attempt.apply(plan));
+                SqlResult result = context.using(plan.tables(), plans > 1, () -> attempt.apply(plan));
+                // The plan of CREATE TABLE AS is a query, but its result is a count.
+                if (plan.plan().changes() || result instanceof UpdateResult) {
+                    context.transaction.reads.addCopies(plan.plan());
+                }
+                return result;
             } catch (SqlFailure e) {
                 if (!e.reason().equals(SqlState.STALE_DEFINITION.name()) || plans == MAX_PLANS) {
                     throw e;

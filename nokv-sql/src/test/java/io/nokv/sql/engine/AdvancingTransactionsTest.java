@@ -73,7 +73,9 @@ final class AdvancingTransactionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"DROP TABLE t", "TRUNCATE t", "ALTER TABLE t DROP v", "ALTER TABLE t RENAME TO old",
             "ALTER TABLE t ALTER v TYPE int USING 0", "SELECT k FROM parent FOR UPDATE; TABLE t; DROP TABLE t",
-            "SELECT pg_advisory_xact_lock(1); TRUNCATE t", "CREATE INDEX ON t (v); DROP TABLE t"})
+            "SELECT pg_advisory_xact_lock(1); TRUNCATE t", "CREATE INDEX ON t (v); DROP TABLE t",
+            "SELECT k FROM parent FOR UPDATE; DELETE FROM t",
+            "ALTER TABLE t ADD z int; MERGE INTO t USING parent ON true WHEN MATCHED THEN DELETE"})
     void rowsThatACopyHasMissedAreNotDropped(String statements) {
         all(a, "BEGIN; TABLE parent");
         all(b, "INSERT INTO t VALUES (2, 2)");
@@ -103,7 +105,9 @@ final class AdvancingTransactionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"DROP TABLE t", "TABLE t; ALTER TABLE t ADD w int, ALTER v TYPE bigint",
             "ALTER TABLE t RENAME TO old; CREATE TABLE t AS SELECT * FROM old; DROP TABLE old; TABLE t; TRUNCATE t",
-            "SELECT k FROM parent FOR UPDATE; UPDATE t SET v = 3; ALTER TABLE t DROP v; DROP TABLE t"})
+            "SELECT k FROM parent FOR UPDATE; UPDATE t SET v = 3; ALTER TABLE t DROP v; DROP TABLE t",
+            "CREATE TABLE u AS SELECT * FROM t; DELETE FROM t",
+            "TABLE t; SELECT k FROM t FOR UPDATE; CREATE TABLE u AS SELECT * FROM t; DELETE FROM t"})
     void otherDefinitionsAdvancePastAConcurrentWrite(String statements) {
         all(a, "BEGIN; TABLE parent");
         all(b, "INSERT INTO t VALUES (2, 2)");
