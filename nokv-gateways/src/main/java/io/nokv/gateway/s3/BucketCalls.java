@@ -9,6 +9,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.TreeRange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -18,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The calls on buckets, other than the listings of objects. Thread-safe. */
@@ -115,8 +118,45 @@ final class BucketCalls {
     }
 
     void delete(Answer answer, Request request) throws IOException {
-        change(new Mutation.RemoveDir(objects.mount, Namespace.ROOT_INODE, Objects.bucketName(request.bucket())));
+        Mutation removal = new Mutation.RemoveDir(objects.mount, Namespace.ROOT_INODE,
+                Objects.bucketName(request.bucket()));
+        try {
+            change(removal);
+        } catch (S3Exception e) {
+            if (e.error() != S3Error.BUCKET_NOT_EMPTY || !removeWithKeptDirectories(request.bucket(), removal)) {
+                throw e;
+            }
+        }
         answer.empty(204);
+    }
+
+    /** Removes a bucket in one transaction if it has only directories that deleting its objects has left. Returns false if it has anything else. */
+    private boolean removeWithKeptDirectories(String bucket, Mutation removal) {
+        try {
+            TreePage page = objects.namespace.listSubtree(objects.mount, objects.bucket(bucket, 0),
+                    new TreeRange(new byte[0], new byte[0], new byte[0], TreeRange.Directories.ALL), List.of(),
+                    Listing.MOST_KEYS, 0);
+            List<Entry> entries = page.items().stream().map(TreePage.Item::entry).toList();
+            Set<Long> parents = entries.stream().map(Entry::parent).collect(Collectors.toSet());
+            // An empty directory that is implied is a folder marker, and so an object.
+            if (page.next() != null || entries.stream().anyMatch(entry -> !entry.attributes().isDirectory())
+                    || entries.stream()
+                            .anyMatch(entry -> !parents.contains(entry.inode()) && objects.isImplied(entry))) {
+                return false;
+            }
+            List<Mutation> steps = new ArrayList<>();
+            entries.reversed()
+                    .forEach(entry -> steps.add(new Mutation.RemoveDir(objects.mount, entry.parent(), entry.name())));
+            steps.add(removal);
+            objects.namespace.transact(steps, null);
+            return true;
+        } catch (NamespaceException e) {
+            return switch (e.reason()) {
+                // The tree has changed, or the user has a uid and cannot list it.
+                case NOT_EMPTY, NOT_FOUND, NOT_A_DIRECTORY, UNSUPPORTED -> false;
+                default -> throw e;
+            };
+        }
     }
 
     private void change(Mutation mutation) {

@@ -349,6 +349,7 @@ final class Objects {
     void delete(String bucket, String key, Preconditions conditions) {
         ObjectKey name = ObjectKey.of(key);
         try {
+            List<XattrName> metadata = name.isFolder() ? metadataOfFolder(path(bucket, key)) : List.of();
             transact(bucket, name, conditions, (steps, _) -> {
                 List<FileName> names = name.names();
                 for (int length = names.size(); length > 0; length--) {
@@ -357,12 +358,21 @@ final class Objects {
                             .with(EntryPath.Symlinks.NONE);
                     if (length < names.size()) {
                         steps.add(Change.removeDir(mount, path).ifImplied(DIRECTORY).allowingFailure());
+                    } else if (name.isFolder()) {
+                        // A recursive delete sends the key of each empty directory. It may remove a marker with its metadata, but no protection.
+                        metadata.forEach(xattr -> steps
+                                .add(Change.of(new Mutation.RemoveXattr(mount, 0, xattr)).at(path).allowingFailure()));
+                        steps.add(Change.removeDir(mount, path).ifImplied(DIRECTORY));
                     } else {
-                        steps.add(name.isFolder() ? Change.removeDir(mount, path) : Change.unlink(mount, path));
+                        steps.add(Change.unlink(mount, path));
                     }
                 }
             });
         } catch (NamespaceException e) {
+            // The directory is not implied, or a server before release 0.6.0 cannot check that.
+            if (name.isFolder() && (e.reason() == Reason.CONDITION_FAILED || e.reason() == Reason.INVALID_ARGUMENT)) {
+                return;
+            }
             switch (e.reason()) {
                 // A folder with objects stays. S3 would remove its marker object, and there is none.
                 case NOT_FOUND, NOT_A_DIRECTORY, IS_A_DIRECTORY, NOT_EMPTY -> {
@@ -373,6 +383,26 @@ final class Objects {
                 }
                 default -> throw translate(e, S3Error.INTERNAL_ERROR);
             }
+        }
+    }
+
+    private List<XattrName> metadataOfFolder(EntryPath path) {
+        StoredObject folder = stat(path, 0);
+        return folder == null ? List.of() : folder.described().keySet().stream().map(XattrName::ofEscaped).toList();
+    }
+
+    /** Returns whether an empty directory is implied, without removing it. */
+    boolean isImplied(Entry directory) {
+        try {
+            namespace.transact(List.of(
+                    Change.of(new Mutation.RemoveDir(mount, directory.parent(), directory.name())).ifImplied(DIRECTORY),
+                    new Query.Require(mount, Condition.absent().of(EntryPath.ofInode(directory.parent())))), null);
+            return true;
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.CONDITION_FAILED && e.reason() != Reason.INVALID_ARGUMENT) {
+                throw e;
+            }
+            return e.step() > 0; // The second step always fails, and so rolls the first back.
         }
     }
 
@@ -409,7 +439,7 @@ final class Objects {
                     change.accept(all, overwrite);
                 });
             } catch (NamespaceException e) {
-                if (e.reason() != Reason.CONDITION_FAILED) {
+                if (e.reason() != Reason.CONDITION_FAILED || steps.isEmpty() || e.step() >= steps.size()) {
                     throw e;
                 }
             }

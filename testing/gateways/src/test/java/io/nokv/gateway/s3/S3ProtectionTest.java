@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -153,7 +154,25 @@ class S3ProtectionTest {
                 .delete(all -> all.objects(ObjectIdentifier.builder().key(kind + "/two").build()))).errors());
         assertEquals(inode, inode(kind));
         delete(admin, kind + "/");
-        assertMissing(kind);
+        if (kind.equals("label")) {
+            assertMissing(kind); // The attribute is the metadata of the deleted marker.
+        } else {
+            assertEquals(inode, inode(kind));
+        }
+    }
+
+    @Test
+    void aBucketWithoutObjectsIsDeletedWithTheDirectoriesThatStayed() {
+        namespace.apply(Change.create(MOUNT, EntryPath.of("/mounted/a/b/f"), NewInode.file(0664))
+                .creatingParents(NewInode.directory(0775)), null);
+        admin.putObject(put -> put.bucket("mounted").key("marker/"), RequestBody.empty());
+        for (String key : List.of("a/b/f", "marker/")) {
+            assertEquals("BucketNotEmpty", assertThrows(AwsServiceException.class,
+                    () -> admin.deleteBucket(bucket -> bucket.bucket("mounted"))).awsErrorDetails().errorCode());
+            admin.deleteObject(delete -> delete.bucket("mounted").key(key));
+        }
+        admin.deleteBucket(bucket -> bucket.bucket("mounted"));
+        assertThrows(NamespaceException.class, () -> namespace.stat(MOUNT, EntryPath.of("/mounted"), 0));
     }
 
     @Test
