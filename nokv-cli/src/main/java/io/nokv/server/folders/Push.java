@@ -139,6 +139,7 @@ public final class Push {
             return report;
         }
         PushLimits.check(staging, plan, leftovers);
+        warnOfWiderModes(plan);
         if (options.dryRun) {
             return report;
         }
@@ -152,6 +153,15 @@ public final class Push {
             }
             throw e;
         }
+    }
+
+    /** A stored file keeps its mode, which can let others read bytes that are private in the folder. */
+    private void warnOfWiderModes(PushPlan plan) {
+        Stream.concat(plan.uploads.stream(), plan.reused.keySet().stream()).filter(path -> {
+            String old = plan.predecessor(path);
+            return old != null && (plan.stored.details(old).mode() & ~folder.details(path).mode() & 0044) != 0;
+        }).findFirst().ifPresent(path -> transfers.listener.notice("warning: files such as " + path
+                + " keep their stored mode, which lets more users read them than the local one; change it with nokv chmod"));
     }
 
     /** Returns the version of the label. */

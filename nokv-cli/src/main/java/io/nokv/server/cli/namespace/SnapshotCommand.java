@@ -105,8 +105,11 @@ public final class SnapshotCommand implements Runnable {
         @Option(names = "--message", paramLabel = "TEXT", description = "Describes a fixed snapshot.")
         private @Nullable String message;
 
+        private final Terminal terminal;
+
         Create(Terminal terminal) {
             super(terminal);
+            this.terminal = terminal;
         }
 
         @Override
@@ -119,8 +122,10 @@ public final class SnapshotCommand implements Runnable {
             }
             long root = NamespacePath.find(namespace, mount(), path).inode();
             if (fixed) {
-                return table(List.of(namespace.createFixedSnapshot(mount(), root, label,
-                        Objects.requireNonNullElse(message, ""), System.getProperty("user.name", ""), keepExisting)));
+                SnapshotInfo created = namespace.createFixedSnapshot(mount(), root, label,
+                        Objects.requireNonNullElse(message, ""), System.getProperty("user.name", ""), keepExisting);
+                ImportedBytes.warn(terminal, namespace, mount(), path, created.readVersion());
+                return table(List.of(created));
             }
             return table(List.of(keepExisting
                     ? namespace.ensureSnapshot(mount(), root, label, ttlMillis)

@@ -23,8 +23,11 @@ final class SnapshotRollbackCommand extends NamespaceCommand.InMount {
             + "2026-01-31T08:30:00Z.")
     private String version = "";
 
+    private final Terminal terminal;
+
     SnapshotRollbackCommand(Terminal terminal) {
         super(terminal);
+        this.terminal = terminal;
     }
 
     @Override
@@ -32,6 +35,7 @@ final class SnapshotRollbackCommand extends NamespaceCommand.InMount {
         ResolvedPath wanted = SnapshotVersion.locate(namespace, mount(), path, version);
         RollbackResult result = PathRollback.run(namespace, mount(), NamespacePath.bytes(path), wanted.path().bytes(),
                 wanted.version(), _ -> {});
+        ImportedBytes.warn(terminal, namespace, mount(), path, result.commitVersion());
         Table table = new Table("mount", "path", "version", "changes", "commit_version");
         table.row(mount(), path, wanted.version(), result.changes(), result.commitVersion());
         return table;

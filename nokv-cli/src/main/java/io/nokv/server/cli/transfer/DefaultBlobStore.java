@@ -1,15 +1,11 @@
 package io.nokv.server.cli.transfer;
 
 import io.nokv.content.store.DirectoryStore;
-import io.nokv.fsmeta.api.ContentDirPage;
-import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.ContentSearch;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 
 /** The blob store that a push gives a local database. It is beside the data directory, because a restore replaces that directory and needs the blobs. */
 final class DefaultBlobStore {
@@ -21,7 +17,9 @@ final class DefaultBlobStore {
 
     /** Creates the store of a mount that has none, and returns its directory. */
     static Path create(Namespace namespace, String mount, Path data) throws IOException {
-        if (hasBlobs(namespace, mount)) {
+        // A client may have written blobs to a directory of its own choice. Another store would make them unreadable.
+        if (ContentSearch.find(namespace.contents(), mount, Namespace.ROOT_INODE, 0,
+                content -> !content.extents().isEmpty(), Long.MAX_VALUE) != null) {
             throw new IOException("mount " + mount
                     + " has blobs, but does not record their store; set it with nokv mount set-storage");
         }
@@ -34,22 +32,4 @@ final class DefaultBlobStore {
         return store.root();
     }
 
-    /** Returns whether a client has written blobs to a directory of its own choice. Another store would make them unreadable. */
-    private static boolean hasBlobs(Namespace namespace, String mount) {
-        Deque<Long> directories = new ArrayDeque<>(List.of(Namespace.ROOT_INODE));
-        while (!directories.isEmpty()) {
-            long directory = directories.pop();
-            FileName after = null;
-            do {
-                ContentDirPage page = namespace.contents().readDirPlus(mount, directory, after, Namespace.MAX_PAGE, 0);
-                if (page.contents().stream().anyMatch(file -> file != null && !file.content().extents().isEmpty())) {
-                    return true;
-                }
-                page.page().entries().stream().filter(entry -> entry.attributes().isDirectory())
-                        .forEach(entry -> directories.push(entry.inode()));
-                after = page.page().next();
-            } while (after != null);
-        }
-        return false;
-    }
 }

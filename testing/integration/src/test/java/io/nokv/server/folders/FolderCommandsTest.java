@@ -18,6 +18,7 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -81,6 +82,16 @@ class FolderCommandsTest {
     }
 
     @Test
+    void versionsOfImportedFilesWarnThatTheyKeepNoBytes() throws IOException {
+        write(top, "a/d/f", "1");
+        run("import ~/a --path /ds --locations").expect(0);
+        assertHas("does not keep the bytes", run("snapshot create /ds --label v1 --fixed").expect(0).err());
+        assertHas("does not keep the bytes", run("snapshot rollback /ds/d/f v1").expect(0).err());
+        run("push ~/a /ds --label v2 --force").expect(0);
+        assertEquals("", run("snapshot create /ds --label v3 --fixed").expect(0).err());
+    }
+
+    @Test
     void theDatabaseCanBeInTheFolder() throws IOException {
         write(top, "f", large("f"));
         CapturedRun push = run("push ~ /ds --label v1").expect(0);
@@ -89,6 +100,10 @@ class FolderCommandsTest {
         assertHas("0 removed", run("pull /ds ~ --force").expect(0).out());
         assertHas("its own data", run("pull /ds ~/data-blobs --force").expect(1).err());
         assertEquals(1, blobs(top.resolve("data-blobs")).size());
+        run("chmod 644 /ds/f").expect(0);
+        write(top, "f", "secret");
+        Files.setPosixFilePermissions(top.resolve("f"), PosixFilePermissions.fromString("rw-------"));
+        assertHas("keep their stored mode", run("push ~ /ds --dry-run").expect(0).err());
     }
 
     @Test
