@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import io
 import os
 import sys
@@ -51,7 +52,8 @@ class WrittenFile(AbstractBufferedFile):
     closed: bool
 
     def __init__(self, filesystem: AbstractFileSystem, path: str, client: Client, inner: str, stores: BlobStores,
-                 exclusive: bool, block_size: int | None, autocommit: bool) -> None:
+                 exclusive: bool, block_size: int | None, autocommit: bool, sha256: bool = False) -> None:
+        self._digest = hashlib.sha256() if sha256 else None
         self.transaction: FileTransaction | None = None
         self._client = client
         self._inner = inner
@@ -76,6 +78,8 @@ class WrittenFile(AbstractBufferedFile):
             return True
         data = self.buffer.getvalue()
         self._upload_failed = True
+        if self._digest is not None:
+            self._digest.update(data)
         if final and not self._extents and len(data) <= MAX_INLINE_BYTES:
             self._inline = data
         else:
@@ -108,7 +112,8 @@ class WrittenFile(AbstractBufferedFile):
             raise NokvError("IO_ERROR", f"cannot commit {self.path}: it is still open; close it first")
 
     def _content(self) -> Content:
-        return Content.of_extents(self._extents) if self._extents else Content.inline(self._inline)
+        checksum = "" if self._digest is None else "sha256:" + self._digest.hexdigest()
+        return Content.of_extents(self._extents, checksum=checksum) if self._extents else Content.inline(self._inline, checksum)
 
     def commit(self) -> None:
         self.require_complete()

@@ -101,15 +101,24 @@ class DraftCalls(TreeCalls):
         request = pb.MergeDraftRequest(mount=self.mount, draft=self._inode(path), version=version, dry_run=True)
         return list(self._merge(request)[1])
 
-    def merge(self, path: PathLike, *, version: int = 0, winner: Literal["draft", "origin"] | None = None) -> Merged:
+    def merge(self, path: PathLike, *, version: int = 0, winner: Literal["draft", "origin"] | None = None,
+              label: str | None = None, message: str = "", if_unchanged: bool = False) -> Merged:
         """Applies the changes of a draft, up to `version`, to its origin in one transaction. It can be repeated after `UnknownOutcome`.
 
-        Without a `winner`, conflicts raise `MergeConflict`.
+        Without a `winner`, conflicts raise `MergeConflict`. `label` creates a fixed snapshot of the origin at exactly this commit.
+        With `if_unchanged`, it raises `ConditionFailed` unless the whole origin still equals the draft's base.
         """
         if winner not in _WINNERS:
             raise ValueError(f"winner must be 'draft', 'origin' or None, not {winner!r}")
-        result, conflicts = self._merge(
-            pb.MergeDraftRequest(mount=self.mount, draft=self._inode(path), version=version, winner=_WINNERS[winner]))
+        if label == "" or (message and label is None):
+            raise ValueError("a label must not be empty, and a message needs a label")
+        request = pb.MergeDraftRequest(mount=self.mount, version=version, winner=_WINNERS[winner], label=label, message=message,
+                                       if_unchanged=if_unchanged)
+        if label or if_unchanged:
+            request.checked_draft = self._inode(path)  # An older server then fails instead of ignoring the options.
+        else:
+            request.draft = self._inode(path)
+        result, conflicts = self._merge(request)
         if not result.merged:
             paths = ", ".join(repr(conflict.path) for conflict in conflicts[:_CONFLICTS_IN_MESSAGE])
             error = MergeConflict("CONDITION_FAILED", f"cannot merge {path!r} because of {len(conflicts)} conflicts, starting with "
@@ -127,7 +136,7 @@ class DraftCalls(TreeCalls):
                                           decode(found.path_in_draft) or None, decode(found.path_in_origin) or None, found.duplicated)
                              for found in last.conflicts)
         if last is None or not last.done:
-            raise UnknownOutcome("UNKNOWN_OUTCOME", f"the merge of draft {request.draft} has ended without a result")
+            raise UnknownOutcome("UNKNOWN_OUTCOME", f"the merge of draft {request.draft or request.checked_draft} has ended without a result")
         return last, tuple(conflicts)
 
     def drop_draft(self, path: PathLike, *, keep_files: bool = False) -> None:

@@ -72,8 +72,8 @@ class NokvFileSystem(AbstractFileSystem):
 
     Blobs are in the store that their mount records. For a mount without one, `blobs` is a URL or a `BlobStore`. `blob_options` are the
     fsspec options of the store, such as credentials. For `locations` see `ContentReader`. A batch reads `batch_size` files at once,
-    with at most `batch_bytes` in flight. The listings of snapshots are cached in up to `snapshot_cache_bytes`. The other options are
-    those of `Client`.
+    with at most `batch_bytes` in flight. The listings of snapshots are cached in up to `snapshot_cache_bytes`. `sha256` records the
+    checksum of each written file, and `block_size` is the default for reads. The other options are those of `Client`.
     """
 
     protocol = "nokv"
@@ -82,11 +82,14 @@ class NokvFileSystem(AbstractFileSystem):
     def __init__(self, servers: str = "localhost", *, blobs: str | BlobStore | None = None,
                  blob_options: Mapping[str, Any] | None = None, locations: Mapping[str, Mapping[str, Any]] | None = None,
                  batch_size: int = _batches.DEFAULT_BATCH_SIZE, batch_bytes: int = _batches.DEFAULT_BATCH_BYTES,
-                 snapshot_cache_bytes: int = DEFAULT_CACHE_BYTES, **options: Any) -> None:
+                 snapshot_cache_bytes: int = DEFAULT_CACHE_BYTES, sha256: bool = False, block_size: int | None = None,
+                 **options: Any) -> None:
         super().__init__()
         if batch_size < 1 or batch_bytes < 1 or snapshot_cache_bytes < 0:
             raise ValueError(f"batch_size {batch_size} and batch_bytes {batch_bytes} must be positive, and snapshot_cache_bytes "
                              f"{snapshot_cache_bytes} must not be negative")
+        self._sha256 = sha256
+        self._block_size = block_size or None  # Hugging Face's streaming loaders pass 0.
         self._batch_size = batch_size
         self._batch_bytes = batch_bytes
         self._listed = SnapshotCache(snapshot_cache_bytes)
@@ -399,7 +402,8 @@ class NokvFileSystem(AbstractFileSystem):
             client, entry = self._stat(path, content=True)
             if entry.is_directory:
                 raise IsADirectory("IS_A_DIRECTORY", f"cannot open {path}: it is a directory")
-            return _ReadFile(self, path, entry, self._reader(client), block_size, options.get("cache_type", "readahead"), cache_options)
+            return _ReadFile(self, path, entry, self._reader(client), block_size or self._block_size,
+                             options.get("cache_type", "readahead"), cache_options)
         if mode not in ("wb", "xb", "ab"):
             raise NotImplementedError(f"mode {mode!r} is not supported; use r, w, x or a")
         client, inner = self._writable(path)
@@ -408,7 +412,7 @@ class NokvFileSystem(AbstractFileSystem):
             raise already_exists(path)
         if mode == "ab":
             return AppendedFile(self, path, client, inner, self._stores, self._reader(client), block_size, autocommit)
-        return WrittenFile(self, path, client, inner, self._stores, mode == "xb", block_size, autocommit)
+        return WrittenFile(self, path, client, inner, self._stores, mode == "xb", block_size, autocommit, self._sha256)
 
     def pipe_file(self, path: str, value: bytes, mode: str = "overwrite", **options: Any) -> None:
         with self.open(path, "xb" if mode == "create" else "wb", **options) as file:

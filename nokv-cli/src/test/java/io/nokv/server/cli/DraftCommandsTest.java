@@ -112,6 +112,14 @@ class DraftCommandsTest {
     }
 
     @Test
+    void aMergeTakesALabel() throws SQLException {
+        sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')", "INSERT INTO files (path) VALUES ('/work/c'), ('/ds/d')");
+        assertTrue(run("draft merge /work --label v2 --if-unchanged").expect(1).err().contains("./d differs"));
+        String merged = output("draft merge /work --label v2 -m why");
+        assertTrue(merged.strip().endsWith(sql("SELECT read_version FROM snapshots WHERE message = 'why'").getFirst()));
+    }
+
+    @Test
     void invalidArgumentsAreRejected() throws SQLException {
         sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')");
         assertEquals("22023", state("SELECT * FROM MERGE_DRAFT('/work', winner => 'mine')"));

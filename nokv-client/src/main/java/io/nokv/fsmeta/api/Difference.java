@@ -36,6 +36,20 @@ public record Difference(Kind kind, long inode, byte[] pathBefore, byte[] pathAf
         SIZE, MODE, UID, GID, MTIME, XATTRS, CONTENT
     }
 
+    /**
+     * Returns whether two files of {@link Namespace#diffTrees} have the same checksum, and differ only in their mtimes and in where their bytes are stored.
+     * Both trees must name their versions.
+     */
+    public boolean isRewriteOfSameBytes(Contents contents, TreeRef first, TreeRef second) {
+        if (kind != Kind.CHANGED || after.type() != FileType.FILE
+                || !Set.of(Change.CONTENT, Change.MTIME).containsAll(changes)) {
+            return false;
+        }
+        String checksum = contents.read(first.mount(), before.inode(), 0, 0, 1, first.version()).content().checksum();
+        return !checksum.isEmpty() && checksum
+                .equals(contents.read(second.mount(), after.inode(), 0, 0, 1, second.version()).content().checksum());
+    }
+
     /** The one that is there, rather that of the later version. */
     public Attributes attributes() {
         return after != null ? after : before;

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** A transaction: its reads see its own changes. Not thread-safe. */
 public interface NamespaceTxn extends NamespaceView {
@@ -26,6 +27,26 @@ public interface NamespaceTxn extends NamespaceView {
     @Override
     default TableWriter tables(String mount) {
         throw NamespaceException.notImplemented(this, "tables");
+    }
+
+    /**
+     * Merges a draft as {@link Drafts#merge} does, as a part of this transaction. Only changes of tables and merges of unrelated directories may precede
+     * it. After a failure, go back to a {@link #mark}.
+     *
+     * @param options without a label or a dry run. The version 0 means the transaction's version
+     * @return a result whose commit version is 0
+     */
+    default MergeResult mergeDraft(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "mergeDraft");
+    }
+
+    /**
+     * Makes the commit create a fixed snapshot of a directory at exactly its own version. A transaction can have one label.
+     *
+     * @throws NamespaceException ALREADY_EXISTS; NOT_FOUND unless the directory existed before the transaction
+     */
+    default void labelCommit(String mount, long directory, CommitLabel label) {
+        throw NamespaceException.notImplemented(this, "labelCommit");
     }
 
     /** A mark for {@link #rollbackTo}: undoes the changes since, for a statement that fails half-way. */

@@ -19,7 +19,8 @@ interface GuardedChanges extends GuardedCalls {
     @Override
     default NamespaceTxn begin(long version) {
         rights().requireUser();
-        return new GuardedTxn(all().begin(version), rights(), () -> CallGuard.latest(all()));
+        return new GuardedTxn(all().begin(version), rights(), () -> CallGuard.latest(all()),
+                new GuardedDrafts(all(), rights(), guard()));
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.JournalEntry;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
@@ -16,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -23,14 +27,16 @@ import java.util.function.Supplier;
 final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn {
     private final Supplier<NamespaceView> latest;
     private final StepRights steps;
+    private final GuardedDrafts drafts;
     private final Set<String> changed = new TreeSet<>();
     /** The mounts that were changed with the right to change all of them. No inode was checked there. */
     private final Set<String> changedAsWhole = new TreeSet<>();
 
     /** @param latest opens a view of what others have committed */
-    GuardedTxn(NamespaceTxn all, Rights rights, Supplier<NamespaceView> latest) {
+    GuardedTxn(NamespaceTxn all, Rights rights, Supplier<NamespaceView> latest, GuardedDrafts drafts) {
         super(all, rights);
         this.latest = latest;
+        this.drafts = drafts;
         this.steps = new StepRights(rights);
     }
 
@@ -78,6 +84,35 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
             steps.invalidate();
             throw StepRights.shown(rights, changed, e);
         } finally {
+            invalidate();
+        }
+    }
+
+    @Override
+    public MergeResult mergeDraft(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        rights.requireWholeTrees("merging a draft");
+        rights.requireWrite(mount);
+        drafts.guard().requireSeen(mount, draft, options.version() == 0 ? all.version() : options.version());
+        return changeTree(mount, drafts.get(mount, draft).origin(),
+                () -> all.mergeDraft(mount, draft, options, progress));
+    }
+
+    @Override
+    public void labelCommit(String mount, long directory, CommitLabel label) {
+        drafts.guard().requireWrite(mount, directory);
+        changeTree(mount, directory, () -> {
+            all.labelCommit(mount, directory, label);
+            return true;
+        });
+    }
+
+    private <T> T changeTree(String mount, long directory, Supplier<T> change) {
+        steps.requireWrite(all, mount, directory);
+        changes(mount);
+        try {
+            return drafts.guard().change(List.of(mount), change);
+        } finally {
+            steps.invalidate();
             invalidate();
         }
     }

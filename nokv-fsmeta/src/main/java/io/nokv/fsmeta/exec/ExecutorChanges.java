@@ -16,7 +16,8 @@ interface ExecutorChanges extends ExecutorCalls {
     @Override
     default NamespaceTxn begin(long version) {
         return gate()
-                .call(() -> new ExecutorTxn(parts().viewSources, parts().changeSets, parts().rowLocks, parts().runner,
+                .call(() -> new ExecutorTxn(parts().viewSources, parts().changeSets, parts().rowLocks, parts().merges,
+                        parts().runner,
                         version == 0 ? parts().runner.begin() : parts().runner.begin(version))
                         .beforeWrite(gate()::finishStartup));
     }

@@ -4,7 +4,10 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.memory.Reservation;
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.JournalEntry;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -23,6 +26,8 @@ import io.nokv.fsmeta.exec.journal.TransactionClaims;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
+import io.nokv.fsmeta.exec.snapshot.Publication;
+import io.nokv.fsmeta.exec.snapshot.TreeMerges;
 import io.nokv.fsmeta.exec.table.TableBudget;
 import io.nokv.fsmeta.exec.table.TableChanges;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
@@ -34,10 +39,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /** A transaction held by the caller. */
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
-    private record Mark(ChangeSet.Mark changes, int locks, int paths, int claims, TableBudget.Mark tables) {}
+    private record Mark(ChangeSet.Mark changes, int locks, int paths, int claims, TableBudget.Mark tables,
+            int publication) {}
 
     private static final int MARK_BYTES = 200;
     /** A lock has an entry in the transaction and one in the lock table. */
@@ -63,6 +70,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         }
     };
     private final Rebase rebase;
+    private final TreeMerges merges;
+    /** Null until the first merge or label. */
+    private Publication publication;
     private final TableBudget tableBudget;
     /** By mount. */
     private final Map<String, TableWriter> tables = new TreeMap<>();
@@ -78,11 +88,13 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private boolean readsUnsynced;
     private Runnable beforeWrite = () -> {};
 
-    ExecutorTxn(ViewSources sources, ChangeSets changeSets, RowLocks rowLocks, TxnRunner runner, Txn txn) {
+    ExecutorTxn(ViewSources sources, ChangeSets changeSets, RowLocks rowLocks, TreeMerges merges, TxnRunner runner,
+            Txn txn) {
         super(sources, txn, null);
         this.runner = runner;
         this.txn = txn;
         this.rowLocks = rowLocks;
+        this.merges = merges;
         this.changes = changeSets.begin(txn);
         this.rebase = new Rebase(changes, () -> changes.limitMemory(savepoints));
         this.tableBudget = new TableBudget(runner, txn);
@@ -190,7 +202,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return call(() -> {
             reserve(1, 0);
             marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark(),
-                    claims == null ? 0 : claims.mark(), tableBudget.mark()));
+                    claims == null ? 0 : claims.mark(), tableBudget.mark(),
+                    publication == null ? 0 : publication.mark()));
             return marks.size() - 1;
         });
     }
@@ -228,6 +241,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         changes.rollbackTo(marks.get(mark).changes);
         changes.paths().rollbackTo(marks.get(mark).paths);
         tableBudget.rollbackTo(marks.get(mark).tables);
+        if (publication != null) {
+            publication.rollbackTo(marks.get(mark).publication);
+        }
         marks.subList(mark + 1, marks.size()).clear();
     }
 
@@ -280,6 +296,27 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         }
         reserve(0, more);
         return locks;
+    }
+
+    @Override
+    public MergeResult mergeDraft(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        return call(() -> changes.nested(savepoints, () -> publication().merge(mount, draft, options, progress)));
+    }
+
+    @Override
+    public void labelCommit(String mount, long directory, CommitLabel label) {
+        call(() -> changes.nested(savepoints, () -> {
+            publication().label(mount, directory, label);
+            return null;
+        }));
+    }
+
+    private Publication publication() {
+        if (publication == null) {
+            beforeWrite.run();
+            publication = merges.publicationOf(changes);
+        }
+        return publication;
     }
 
     @Override
@@ -378,6 +415,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                     if (locks != null && !txn.isReadOnly()) {
                         locks.prepareCommit();
                     }
+                    if (publication != null) {
+                        publication.prepare();
+                    }
                     marks.clear();
                     stage(tick);
                     prepared = true;
@@ -453,6 +493,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             }
             if (!outcomeUnknown) {
                 changes.ended();
+            }
+            if (publication != null) {
+                publication.end(commitVersion != 0);
             }
             if (readsUnsynced && !outcomeUnknown && commitVersion <= txn.version()) {
                 // A view opens only when its version is durable.

@@ -80,8 +80,12 @@ public final class DraftColumns {
             bigint("conflicts", "Number of conflicts that the winner decided",
                     (_, s) -> (long) ((MergeResult) s).conflicts().size()),
             bigint("base_version", "Version of the draft that was merged", (_, s) -> ((MergeResult) s).draftVersion()),
-            bigint("commit_version", "First version at which the origin has the changes",
-                    (_, s) -> ((MergeResult) s).commitVersion()));
+            bigint("commit_version", "First version at which the origin has the changes; NULL inside a transaction",
+                    (_, s) -> ((MergeResult) s).commitVersion() == 0 ? null : ((MergeResult) s).commitVersion())
+                    .asNullable());
+
+    static final List<TableColumn> LABEL = List
+            .of(text("label", EntryColumns.PATH_LENGTH, "Label that the commit gets", (_, s) -> s));
 
     static final List<TableColumn> ROLLBACK = List.of(
             bigint("changes", "Number of entries created, changed, renamed or removed",

@@ -157,11 +157,12 @@ public enum TableFunction {
             List.of(List.of("path", "to_path", "version")), List.of("version"),
             List.of(bigint("inode", "Inode number of the copied directory", (_, s) -> (Long) s))),
     /** Source rows: {@link DraftColumns.PathDiffRow}. */
-    TREE_DIFF("TREE_DIFF(path, to_path [, from_version] [, to_version])",
+    TREE_DIFF("TREE_DIFF(path, to_path [, from_version] [, to_version] [, by_checksum => boolean])",
             "Compares any two directory trees by path, each at any version", false,
             List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("from_version"),
-                    Parameter.number("to_version")),
-            List.of(List.of("path", "to_path", "from_version", "to_version")), List.of("from_version", "to_version"),
+                    Parameter.number("to_version"), new Parameter("by_checksum", SqlTypeName.BOOLEAN)),
+            List.of(List.of("path", "to_path", "from_version", "to_version")),
+            List.of("from_version", "to_version", "by_checksum"),
             DraftColumns.DIFFERENCES),
 
     /** Source rows: {@link RollbackResult}. */
@@ -180,9 +181,11 @@ public enum TableFunction {
             DraftColumns.DRAFTS),
 
     /** Source rows: {@link DraftColumns.PathDiffRow}. */
-    DRAFT_DIFF("DRAFT_DIFF(path [, version])", "Lists the changes of a draft since its creation or last merge", false,
-            List.of(Parameter.text("path"), Parameter.number("version")), List.of(List.of("path", "version")),
-            List.of("version"), DraftColumns.DIFFERENCES),
+    DRAFT_DIFF("DRAFT_DIFF(path [, version] [, by_checksum => boolean])",
+            "Lists the changes of a draft since its creation or last merge", false,
+            List.of(Parameter.text("path"), Parameter.number("version"),
+                    new Parameter("by_checksum", SqlTypeName.BOOLEAN)),
+            List.of(List.of("path", "version")), List.of("version", "by_checksum"), DraftColumns.DIFFERENCES),
 
     /** Source rows: {@link MergeConflict}. */
     DRAFT_CONFLICTS("DRAFT_CONFLICTS(path [, version])",
@@ -191,11 +194,19 @@ public enum TableFunction {
             List.of("version"), DraftColumns.CONFLICTS),
 
     /** Source rows: {@link MergeResult}. */
-    MERGE_DRAFT("MERGE_DRAFT(path [, version] [, winner => text])",
+    MERGE_DRAFT("MERGE_DRAFT(path [, version] [, winner => text] [, if_unchanged => boolean])",
             "Applies the changes of a draft to its origin in one transaction. Fails if there are conflicts,"
                     + " unless winner is DRAFT or ORIGIN",
-            true, List.of(Parameter.text("path"), Parameter.number("version"), Parameter.text("winner")),
-            List.of(List.of("path", "version")), List.of("version", "winner"), DraftColumns.MERGE),
+            true,
+            List.of(Parameter.text("path"), Parameter.number("version"), Parameter.text("winner"),
+                    new Parameter("if_unchanged", SqlTypeName.BOOLEAN)),
+            List.of(List.of("path", "version")), List.of("version", "winner", "if_unchanged"), DraftColumns.MERGE),
+
+    /** Source rows: the label. */
+    LABEL_COMMIT("LABEL_COMMIT(path, label [, message])",
+            "Makes the transaction create a fixed snapshot of a directory at exactly its own commit", true,
+            List.of(Parameter.text("path"), Parameter.text("label"), Parameter.text("message")),
+            List.of(List.of("path", "label", "message")), List.of("message"), DraftColumns.LABEL),
 
     /** Source rows: {@link DraftColumns.DraftRow}. */
     DROP_DRAFT("DROP_DRAFT(path [, keep_files => boolean])",

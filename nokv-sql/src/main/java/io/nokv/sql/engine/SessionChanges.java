@@ -70,7 +70,7 @@ final class SessionChanges {
 
     /** Runs a query with a locking clause. It is read to its end at once, because it may have to start again. */
     SqlResult lockingQuery(Run run) {
-        transaction.requireWritable("lock rows");
+        transaction.requireWritable(run.plan().locks() ? "lock rows" : "merge a draft or label a commit");
         return locking(run, (attempt, txn) -> {
             Execution execution = context.start(attempt, txn);
             try (Cursor cursor = run.plan().operator().open(execution)) {
@@ -330,7 +330,7 @@ final class SessionChanges {
                     // The count of the main statement says nothing about the other parts.
                     transaction.changed(1);
                 }
-            } else if (run.plan().locks()) {
+            } else if (run.plan().locks() || run.plan().claims()) {
                 transaction.requireWritable("lock rows");
                 result.set(locking(run, statement::apply));
             } else {

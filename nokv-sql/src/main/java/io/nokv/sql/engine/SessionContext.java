@@ -16,6 +16,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
+import io.nokv.sql.exec.tree.PublishingTransaction;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.relation.TableUses;
@@ -148,6 +149,9 @@ final class SessionContext {
                 terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
         if (run.locks() != null) {
             run.locks().attachTo(execution);
+        }
+        if (run.plan().publishes() && run.plan().claims() && transaction.inBlock()) {
+            new PublishingTransaction(transaction.begin()).attachTo(execution);
         }
         if (run.plan().usesPaths() && view instanceof NamespaceTxn txn
                 && (run.locks() != null || run.plan().changes())) {

@@ -222,7 +222,8 @@ final class SessionExecutor implements SqlExecutor {
     private SqlResult run(Prepared prepared, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
         PlannedStatement plan = prepared.plan();
-        Run run = new Run(plan, bind(parameters, plan), statementId, maxRows, timeoutMillis);
+        Run run = new Run(transaction.inBlock() ? plan.inBlock() : plan, bind(parameters, plan), statementId, maxRows,
+                timeoutMillis);
         return OutageWait.appliesTo(context, run)
                 ? OutageWait.run(context, run, each -> run(prepared, each))
                 : run(prepared, run);
@@ -250,7 +251,7 @@ final class SessionExecutor implements SqlExecutor {
         return StatementTime.limit(engine.ports().clock(), run.timeoutMillis(),
                 () -> plan.changes()
                         ? changes.change(run)
-                        : plan.locks() ? changes.lockingQuery(run) : query(run));
+                        : plan.locks() || plan.claims() ? changes.lockingQuery(run) : query(run));
     }
 
     private SqlResult query(Run run) {

@@ -18,6 +18,7 @@ import java.util.function.Predicate;
  * @param parts the main statement and the changes in its WITH clause; empty if nothing is changed
  * @param locks whether it executes a FOR UPDATE or FOR SHARE clause, or claims changes
  * @param claims whether it calls CLAIM_CHANGES, so that it writes even if it changes no table
+ * @param publishes whether it calls MERGE_DRAFT or LABEL_COMMIT; see {@link #inBlock}
  * @param isVolatile whether it calls a volatile function, or one with side effects
  * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
@@ -25,20 +26,28 @@ import java.util.function.Predicate;
  * @param padded the positions of the CHAR(n) columns in the result of a query
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-        OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean isVolatile,
+        OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean publishes,
+        boolean isVolatile,
         boolean usesPaths,
         boolean cheap, StatementFragments fragments, List<ChangePart> parts, List<Integer> padded) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
             OuterSlots outerSlots, Change change, boolean brief, List<Integer> padded) {
-        this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, false, null,
+        this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, false, false,
+                null,
                 List.of(), padded);
     }
 
-    PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean callsVolatile,
+    PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean mergesOrLabels,
+            boolean callsVolatile,
             boolean byPaths, boolean isCheap, List<ChangePart> changes) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
-                claimsChanges, callsVolatile, byPaths, isCheap, all, changes, padded);
+                claimsChanges, mergesOrLabels, callsVolatile, byPaths, isCheap, all, changes, padded);
+    }
+
+    /** Returns the plan for a transaction block. There, a statement that publishes writes to the transaction, as one that claims does. */
+    public PlannedStatement inBlock() {
+        return publishes ? with(fragments, locks, true, true, isVolatile, usesPaths, cheap, parts) : this;
     }
 
     /** Returns whether the statement or an item of its WITH clause changes a table. */

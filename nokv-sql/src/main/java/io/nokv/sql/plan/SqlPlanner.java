@@ -119,7 +119,8 @@ public final class SqlPlanner {
                     new StatementFragments.Text(sql, declared, Dialect.exact(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
-                    .with(fragments, statement.locks || statement.claims, statement.claims, statement.isVolatile,
+                    .with(fragments, statement.locks || statement.claims, statement.claims, statement.publishes,
+                            statement.isVolatile,
                             statement.usesPaths, statement.cheap, statement.changes);
             warm = true;
             return planned;
@@ -193,6 +194,7 @@ public final class SqlPlanner {
         private List<ChangePart> changes = List.of();
         private boolean locks;
         private boolean claims;
+        private boolean publishes;
         private boolean isVolatile;
         private boolean usesPaths;
         private boolean cheap = true;
@@ -348,6 +350,7 @@ public final class SqlPlanner {
             }
             locks &= options.analyze();
             claims &= options.analyze();
+            publishes &= options.analyze();
             Operator lines = execution -> {
                 if (options.analyze()) {
                     MeasuredOperator.run(main.rows.plan.operator(), execution);
@@ -420,6 +423,9 @@ public final class SqlPlanner {
             Volatility.walk(converted.rel, _ -> true, node -> claims |= node instanceof RexCall call
                     && call.getOperator() instanceof FunctionOperator own
                     && own.function() == TableFunction.CLAIM_CHANGES);
+            Volatility.walk(converted.rel, _ -> true, node -> publishes |= node instanceof RexCall call
+                    && call.getOperator() instanceof FunctionOperator own
+                    && (own.function() == TableFunction.MERGE_DRAFT || own.function() == TableFunction.LABEL_COMMIT));
             Volatility.walk(converted.rel, _ -> true, node -> isVolatile |= node instanceof RexCall call
                     && (!call.getOperator().isDeterministic()
                             || StatementRelations.hasSideEffects(call.getOperator().getName())));

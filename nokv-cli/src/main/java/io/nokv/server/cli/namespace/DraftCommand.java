@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -176,6 +177,9 @@ public final class DraftCommand implements Runnable {
     @Command(name = "diff", description = "Lists the changes of a draft since its creation or last merge.", footer = {
             "", "Example: nokv draft diff /work/relabel"})
     static final class Diff extends OnVersion {
+        @Option(names = "--by-checksum", description = "Leaves out files that were only rewritten with the same checksum.")
+        private boolean byChecksum;
+
         Diff(Terminal terminal) {
             super(terminal);
         }
@@ -185,7 +189,7 @@ public final class DraftCommand implements Runnable {
             DraftInfo draft = draft(namespace);
             long version = version(namespace, draft);
             return SnapshotCompareCommand.table(namespace, draft.base(),
-                    draft.at(version == 0 ? namespace.readVersion() : version));
+                    draft.at(version == 0 ? namespace.readVersion() : version), byChecksum);
         }
     }
 
@@ -223,6 +227,15 @@ public final class DraftCommand implements Runnable {
 
         private final Terminal terminal;
 
+        @Option(names = "--label", paramLabel = "LABEL", description = "Creates a fixed snapshot of the origin at exactly the merge's commit.")
+        private @Nullable String label;
+
+        @Option(names = {"-m", "--message"}, paramLabel = "TEXT", description = "A description of that snapshot.")
+        private String message = "";
+
+        @Option(names = "--if-unchanged", description = "Fails unless the whole origin still equals the base of the draft.")
+        private boolean ifUnchanged;
+
         Merge(Terminal terminal) {
             super(terminal);
             this.terminal = terminal;
@@ -232,6 +245,11 @@ public final class DraftCommand implements Runnable {
         protected Table ask(Namespace namespace) {
             DraftInfo draft = draft(namespace);
             MergeOptions options = MergeOptions.DEFAULT.withVersion(version(namespace, draft));
+            if (label == null && !message.isEmpty()) {
+                throw new CommandFailure(ExitCode.USAGE, "--message describes a snapshot; add --label");
+            }
+            options = options.requiringUnchangedOrigin(ifUnchanged).withLabel(
+                    label == null ? null : new CommitLabel(label, message, System.getProperty("user.name", "")));
             if (winner != null) {
                 options = options.withWinner(MergeOptions.Winner.valueOf(winner.name().toUpperCase(Locale.ROOT)));
             }

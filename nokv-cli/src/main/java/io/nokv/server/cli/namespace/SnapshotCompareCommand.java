@@ -31,6 +31,9 @@ final class SnapshotCompareCommand extends NamespaceCommand.InMount {
     @Option(names = "--to", paramLabel = "VERSION", description = "The version of the second directory. Default: the latest version.")
     private @Nullable String to;
 
+    @Option(names = "--by-checksum", description = "Leaves out files that were only rewritten with the same checksum.")
+    private boolean byChecksum;
+
     SnapshotCompareCommand(Terminal terminal) {
         super(terminal);
     }
@@ -39,14 +42,17 @@ final class SnapshotCompareCommand extends NamespaceCommand.InMount {
     protected Table ask(Namespace namespace) {
         long latest = namespace.readVersion();
         return table(namespace, SnapshotVersion.tree(namespace, mount(), path, from, latest),
-                SnapshotVersion.tree(namespace, mount(), toPath == null ? path : toPath, to, latest));
+                SnapshotVersion.tree(namespace, mount(), toPath == null ? path : toPath, to, latest), byChecksum);
     }
 
     /** Returns the differences between two trees. */
-    static Table table(Namespace namespace, TreeRef before, TreeRef after) {
+    static Table table(Namespace namespace, TreeRef before, TreeRef after, boolean byChecksum) {
         Table table = new Table("kind", "type", "path", "size_before", "size_after", "changes", "to_version");
         try (Rows<Difference> rows = namespace.diffTrees(before, after, _ -> {})) {
             for (Difference d = rows.next(); d != null; d = rows.next()) {
+                if (byChecksum && d.isRewriteOfSameBytes(namespace.contents(), before, after)) {
+                    continue;
+                }
                 table.row(d.kind().name(), d.attributes().type().name(),
                         shown(Objects.requireNonNullElse(d.pathAfter(), d.pathBefore())),
                         SnapshotDiffCommand.size(d.before()), SnapshotDiffCommand.size(d.after()),

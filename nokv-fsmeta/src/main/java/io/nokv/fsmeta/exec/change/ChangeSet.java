@@ -44,6 +44,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of one transaction: applies mutations one after the other, each seeing those before. Not thread-safe. */
@@ -68,6 +69,8 @@ public final class ChangeSet {
     private boolean retried;
     private boolean defersQuotas;
     private boolean trial;
+    /** The savepoints of a client's transaction, while an operation that does not know them runs in it. */
+    private List<Mark> outerSavepoints = List.of();
     private boolean mayBeToldEarly;
     /** The version of the commit, or 0. */
     private long committedAt;
@@ -204,9 +207,10 @@ public final class ChangeSet {
     /**
      * Moves writes and events to disk if they are many and the store can commit them from there. A client's transaction calls this between mutations.
      *
-     * @param savepoints the marks that are still in use, oldest first
+     * @param inUse the marks that are still in use, oldest first
      */
-    public void limitMemory(List<Mark> savepoints) {
+    public void limitMemory(List<Mark> inUse) {
+        List<Mark> savepoints = inUse.isEmpty() ? outerSavepoints : inUse;
         totals.releaseMarksAfter(savepoints.isEmpty() ? 0 : savepoints.getLast().totals);
         Spillable spillable = txn.spillable();
         if (spillable == null) {
@@ -238,6 +242,17 @@ public final class ChangeSet {
     /** Stops checking each change against quotas. The caller checks the net growth with {@link QuotaCheck}, or has reserved it. */
     public void deferQuotas() {
         defersQuotas = true;
+    }
+
+    /** Runs an operation that normally has a transaction of its own. It keeps the client's savepoints, and defers only its own quota checks. */
+    public <T> T nested(List<Mark> savepoints, Supplier<T> operation) {
+        outerSavepoints = savepoints;
+        try {
+            return operation.get();
+        } finally {
+            outerSavepoints = List.of();
+            defersQuotas = false;
+        }
     }
 
     boolean defersQuotas() {

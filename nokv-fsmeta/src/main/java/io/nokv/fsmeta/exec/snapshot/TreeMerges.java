@@ -32,6 +32,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,34 @@ public final class TreeMerges {
             return new MergeResult(result.merged(), result.draftVersion(),
                     result.commitVersion() != 0 ? result.commitVersion() : done.version(), result.changes(),
                     result.conflicts());
+        }
+    }
+
+    /** Returns the merges and the label of a client's transaction. */
+    public Publication publicationOf(ChangeSet changes) {
+        return new Publication(this, labels, runner, mounts, changes);
+    }
+
+    /**
+     * Merges in a transaction that the caller commits.
+     *
+     * @param atEnd receives the actions that release the merged version after the transaction
+     */
+    MergeResult mergeInto(ChangeSet changes, String mount, long draft, MergeOptions options, LongConsumer progress,
+            Consumer<Runnable> atEnd) {
+        long version = options.version() == 0 ? changes.txn.version() : options.version();
+        atEnd.accept(runner.history().retain(version, "merge")::close);
+        NamespaceReads reads = CachingView.around(mounts.reads(runner.viewAt(version), mount));
+        TreeNode source = new TreeNode.Reader(reads).inode(draft);
+        Mounts.Registered registered = new Mounts.Registered(mount, reads.mount);
+        FileName lease = reclaimer.beginCopy(registered, version);
+        atEnd.accept(() -> {
+            handOverPin(source);
+            reclaimer.endCopy(registered, lease, true);
+        });
+        pin(source, true);
+        try (Work work = new Work(progress)) {
+            return attemptMerge(changes, changes.txn.version(), source, options, work);
         }
     }
 
@@ -351,13 +380,13 @@ public final class TreeMerges {
     }
 
     /** Makes the commit fail if a directory or one of its ancestors is moved or removed meanwhile. */
-    private static void checkPath(ChangeSet changes, NamespaceReads now, long directory) {
+    static void checkPath(ChangeSet changes, NamespaceReads now, long directory) {
         for (long at = directory; at != 0; at = now.parentOf(at)) {
             check(changes, Keys.inode(now.mount, at));
         }
     }
 
-    private static boolean isAtOrBelow(NamespaceReads reads, long directory, long ancestor) {
+    static boolean isAtOrBelow(NamespaceReads reads, long directory, long ancestor) {
         return reads.ancestors().nearestOrRoot(directory, at -> at == ancestor) == ancestor;
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.tree;
 
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.HeldSpace;
@@ -8,6 +9,7 @@ import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.PathRollback;
 import io.nokv.fsmeta.api.Reason;
@@ -47,28 +49,32 @@ final class DraftFunctions {
                         "directory " + path + " is not a draft; DRAFTS() lists the drafts"));
     }
 
-    /** @param a path, to_path, from_version, to_version */
+    /** @param a path, to_path, from_version, to_version, by_checksum */
     static Source treeDiff(Execution x, Object[] a) {
         return diff(x, tree(x, path(x, a[0]), x.views().ofSnapshot(a[2])),
-                tree(x, path(x, a[1]), x.views().ofSnapshot(a[3])));
+                tree(x, path(x, a[1]), x.views().ofSnapshot(a[3])), Boolean.TRUE.equals(a[4]));
     }
 
     private static TreeRef tree(Execution x, NamespacePath path, NamespaceView view) {
         return new TreeRef(path.mount(), SnapshotPaths.of(x).directory(path, view).inode(), view.version());
     }
 
-    /** @param a path, version */
+    /** @param a path, version, by_checksum */
     static Source draftDiff(Execution x, Object[] a) {
         DraftInfo draft = draft(x, a[0]);
-        return diff(x, draft.base(), draft.at(x.views().ofSnapshot(a[1]).version()));
+        return diff(x, draft.base(), draft.at(x.views().ofSnapshot(a[1]).version()), Boolean.TRUE.equals(a[2]));
     }
 
-    private static Source diff(Execution x, TreeRef before, TreeRef after) {
+    private static Source diff(Execution x, TreeRef before, TreeRef after, boolean byChecksum) {
         Rows<Difference> rows = x.namespace().diffTrees(before, after, DiffScan.charging(x));
         return new Source() {
             @Override
             public @Nullable PathDiffRow next() {
                 Difference next = rows.next();
+                while (next != null && byChecksum
+                        && next.isRewriteOfSameBytes(x.namespace().contents(), before, after)) {
+                    next = rows.next();
+                }
                 return next == null ? null : new PathDiffRow(next, after.version());
             }
 
@@ -133,14 +139,28 @@ final class DraftFunctions {
 
     /** @param a path, version */
     static List<MergeConflict> conflicts(Execution x, Object[] a) {
-        List<MergeConflict> conflicts = run(x, a, MergeOptions.DEFAULT.asDryRun()).conflicts();
+        List<MergeConflict> conflicts = run(x, a, MergeOptions.DEFAULT.asDryRun(), null).conflicts();
         conflicts.forEach(
                 one -> x.budget().charge((long) CONFLICT_BYTES + one.path().length + one.changedPath().length));
         return conflicts;
     }
 
-    /** @param a path, version, winner */
-    static MergeResult merge(Execution x, Object[] a) {
+    /** @param a path, label, message */
+    static String labelCommit(Execution x, Object[] a, @Nullable NamespaceTxn txn) {
+        if (txn == null) {
+            throw SqlState.NO_ACTIVE_TRANSACTION.failure(
+                    "LABEL_COMMIT can only be used in transaction blocks; run BEGIN first, or use SNAPSHOT_SUBTREE");
+        } else if (a[1] == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the label argument of LABEL_COMMIT must not be NULL");
+        }
+        NamespacePath path = path(x, a[0]);
+        txn.labelCommit(path.mount(), path.directory(txn).inode(),
+                new CommitLabel((String) a[1], a[2] == null ? "" : (String) a[2], x.user()));
+        return (String) a[1];
+    }
+
+    /** @param a path, version, winner, if_unchanged */
+    static MergeResult merge(Execution x, Object[] a, @Nullable NamespaceTxn txn) {
         MergeOptions.Winner winner = switch (a[2] == null ? "" : ((String) a[2]).toUpperCase(Locale.ROOT)) {
             case "" -> MergeOptions.Winner.NONE;
             case "DRAFT" -> MergeOptions.Winner.DRAFT;
@@ -148,7 +168,8 @@ final class DraftFunctions {
             default ->
                 throw SqlState.INVALID_PARAMETER.failure("the argument winner must be DRAFT or ORIGIN, not " + a[2]);
         };
-        MergeResult result = run(x, a, MergeOptions.DEFAULT.withWinner(winner));
+        MergeResult result = run(x, a,
+                MergeOptions.DEFAULT.withWinner(winner).requiringUnchangedOrigin(Boolean.TRUE.equals(a[3])), txn);
         if (!result.merged()) {
             int count = result.conflicts().size();
             throw SqlState.CONDITION_FAILED.failure("cannot merge " + a[0] + " because of " + count
@@ -168,10 +189,12 @@ final class DraftFunctions {
         return result;
     }
 
-    private static MergeResult run(Execution x, Object[] a, MergeOptions options) {
+    private static MergeResult run(Execution x, Object[] a, MergeOptions options, @Nullable NamespaceTxn txn) {
         DraftInfo draft = draft(x, a[0]);
-        return x.namespace().drafts().merge(draft.mount(), draft.inode(),
-                options.withVersion(x.views().ofSnapshot(a[1]).version()), _ -> x.tick());
+        MergeOptions reviewed = options.withVersion(x.views().ofSnapshot(a[1]).version());
+        return txn == null
+                ? x.namespace().drafts().merge(draft.mount(), draft.inode(), reviewed, _ -> x.tick())
+                : txn.mergeDraft(draft.mount(), draft.inode(), reviewed, _ -> x.tick());
     }
 
     /** @param a path, keep_files */

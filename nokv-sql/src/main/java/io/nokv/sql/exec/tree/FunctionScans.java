@@ -88,7 +88,10 @@ public final class FunctionScans {
                     case DRAFTS -> new Located("", Source.of(DraftFunctions.list(x)));
                     case ROLLBACK_PATH -> effect(x, () -> DraftFunctions.rollback(x, a));
                     case CREATE_DRAFT -> effect(x, () -> DraftFunctions.create(x, a));
-                    case MERGE_DRAFT -> effect(x, () -> DraftFunctions.merge(x, a));
+                    case MERGE_DRAFT -> new Located("", Source.of(List
+                            .of(PublishingTransaction.call(x, this, call, txn -> DraftFunctions.merge(x, a, txn)))));
+                    case LABEL_COMMIT -> new Located("", Source.of(List.of(
+                            PublishingTransaction.call(x, this, call, txn -> DraftFunctions.labelCommit(x, a, txn)))));
                     case DROP_DRAFT -> effect(x, () -> DraftFunctions.drop(x, a));
                     case MOUNT_STORAGE -> new Located("", Source.of(List.of(StorageFunctions.get(x, a))));
                     case SET_MOUNT_STORAGE -> new Located("",

@@ -1,6 +1,7 @@
 package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
@@ -9,6 +10,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,21 @@ final class AnnotationsGuideTest {
                 } else {
                     assertEquals(block.text(), output, "line " + block.line());
                 }
+            }
+            String image = "'/photos/train/garden.jpg'";
+            String overwrite = "DELETE FROM files WHERE path = " + image + ";\nINSERT INTO files (path) VALUES ("
+                    + image + ");\n";
+            String before = "";
+            for (String job : List.of("", overwrite, "SELECT * FROM ROLLBACK_PATH('/photos', 'boxes-v2');\n",
+                    "SELECT * FROM CREATE_DRAFT('/photos', '/w');\nUPDATE files SET size = 1 WHERE path = '/w/train/garden.jpg';\nSELECT * FROM MERGE_DRAFT('/w');\n",
+                    "SELECT * FROM RESTORE_SUBTREE('/photos', 'boxes-v2', missing_files => 'RECREATE');\n")) {
+                String file = FollowGuideTest.sql(job + "SELECT inode, size FROM files WHERE path = " + image + ";\n",
+                        statement);
+                assertNotEquals(before, file, job);
+                before = file;
+                assertEquals("3\n",
+                        FollowGuideTest.sql("SELECT count(*) FROM boxes JOIN files ON path = image;\n", statement),
+                        job);
             }
         }
     }

@@ -105,6 +105,7 @@ final class DatasetGuideTest {
                 default -> assertEquals(block.text().strip(), output.strip(), "line " + block.line());
             }
         }
+        assertEquals("v1\nv2\n", jdbc("SELECT label FROM snapshots ORDER BY label"));
         try (Stream<Path> blobs = Files.walk(directory.resolve("blobs"))) {
             assertEquals(20, blobs.filter(blob -> blob.toFile().length() > 6_400 && Files.isRegularFile(blob)).count());
         }

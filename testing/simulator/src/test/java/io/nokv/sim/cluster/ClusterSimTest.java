@@ -51,6 +51,12 @@ class ClusterSimTest {
     }
 
     @Test
+    void aLabelHasItsFilesAndRows() {
+        assertHappened(run(Scenario.PUBLICATIONS, "aLabelHasItsFilesAndRows", Tier.size(2, 20)), "Labels",
+                "Released blobs");
+    }
+
+    @Test
     void everyMergeAndRollbackFollowsTheRules() {
         assertHappened(run(Scenario.DRAFTS, "everyMergeAndRollbackFollowsTheRules", Tier.size(2, 20)),
                 "Changes of the origin", "Rollbacks", "Released blobs", "Splits");

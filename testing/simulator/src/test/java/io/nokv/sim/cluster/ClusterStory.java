@@ -66,10 +66,16 @@ final class ClusterStory {
         CONTENTS,
         /** Merges of a draft and rollbacks of its origin, with the coordinator and the collection of blobs. */
         DRAFTS,
+        /** Transactions that merge, write rows and label their commits, with the coordinator and the collection of blobs. */
+        PUBLICATIONS,
         /** Scans of a changing mount through the column cache of each store, with the coordinator. */
         COLUMNS,
         /** Snapshots of a changing mount with the coordinator, under a very short retention. */
         SNAPSHOTS;
+
+        boolean hasDrafts() {
+            return this == DRAFTS || this == PUBLICATIONS;
+        }
 
         boolean hasOnlyKeys() {
             return this == KEYS || this == COUNTERS;
@@ -96,6 +102,7 @@ final class ClusterStory {
             case NAMESPACE, MESSAGES, MEMBERS -> new NamespaceWorkload(cluster, scenario == Scenario.MESSAGES);
             case CONTENTS -> new ContentWorkload(cluster);
             case DRAFTS -> new DraftWorkload(cluster);
+            case PUBLICATIONS -> new PublishWorkload(cluster);
             case SNAPSHOTS -> new SnapshotWorkload(cluster);
             case COLUMNS -> new ColumnWorkload(cluster);
         };
@@ -105,7 +112,7 @@ final class ClusterStory {
                         ? DUELS
                         : StoreFault.some(storm, scenario.hasOnlyKeys()
                                 ? FAULTS
-                                : scenario == Scenario.CONTENTS || scenario == Scenario.DRAFTS
+                                : scenario == Scenario.CONTENTS || scenario.hasDrafts()
                                         || scenario == Scenario.SNAPSHOTS
                                                 ? FAULTS_WITHOUT_CLOCK_STEPS
                                                 : COORDINATED_FAULTS));
@@ -141,7 +148,7 @@ final class ClusterStory {
                             .withColumnFileBytes(1 << 20),
                     coordinator, memtableBytes);
         }
-        if (scenario == Scenario.CONTENTS || scenario == Scenario.DRAFTS) {
+        if (scenario == Scenario.CONTENTS || scenario.hasDrafts()) {
             // Versions and the trash expire several times during a run.
             return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(100, 1_000)),
                     NamespaceStory.anyExecutorOptions(random).withTrashMillis(random.between(0, 1_500)), coordinator,
@@ -180,7 +187,7 @@ final class ClusterStory {
         world.run(() -> {
             cluster.begin();
             if (scenario == Scenario.NAMESPACE || scenario == Scenario.CONTENTS || scenario == Scenario.SNAPSHOTS
-                    || scenario == Scenario.COLUMNS || scenario == Scenario.MESSAGES || scenario == Scenario.DRAFTS) {
+                    || scenario == Scenario.COLUMNS || scenario == Scenario.MESSAGES || scenario.hasDrafts()) {
                 cluster.moves().enforce();
                 stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
                         .forEach(id -> cluster.join(id, Member.State.ACTIVE));

@@ -1,0 +1,33 @@
+"""Labelled merges, and recorded checksums."""
+
+import hashlib
+
+import nokv
+from support import MountCase
+
+
+class PublishingTest(MountCase):
+    def setUp(self):
+        super().setUp()
+        self.fs.pipe_file(self.root + "/ds/a", b"a")
+        self.client.create_draft("/ds", "/work")
+
+    def test_a_merge_labels_its_own_commit(self):
+        self.fs.pipe({self.root + "/work/a": b"new", self.root + "/ds/b": b"b"})
+        self.assertRaises(nokv.ConditionFailed, self.client.merge, "/work", label="v2", if_unchanged=True)
+        merged = self.client.merge("/work", label="v2", message="why")
+        self.assertEqual([("v2", merged.commit_version)], [(one.label, one.version) for one in self.client.snapshots()])
+
+    def test_equal_bytes_conflict_only_without_checksums(self):
+        data = bytes(range(250)) * 20
+        for fs, conflicts in ((self.fs, 1), (self.filesystem(sha256=True), 0)):
+            fs.pipe_file(self.root + "/ds/a", data)
+            with fs.open(self.root + "/work/a", "wb", block_size=1_000) as file:
+                file.write(data[:2_000])
+                file.write(data[2_000:])
+            self.assertEqual(conflicts, len(self.client.draft_conflicts("/work")))
+        self.assertEqual("sha256:" + hashlib.sha256(data).hexdigest(), self.client.stat("/work/a", content=True).content.checksum)
+
+    def test_the_block_size_of_streaming_loaders_is_accepted(self):
+        with self.filesystem(block_size=0).open(self.root + "/ds/a") as file:
+            self.assertEqual(b"a", file.read())
