@@ -6,6 +6,8 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -34,6 +36,10 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         }
         MergeOptions seen = options.withVersion(guard.requireSeen(mount, draft, options.version()));
         long origin = get(mount, draft).origin();
+        if (!guard.read(mount, 0, () -> true, part -> part.has(origin))) {
+            throw new NamespaceException(Reason.NOT_FOUND, "cannot merge draft " + draft + " of mount " + mount
+                    + ": its origin was removed, or the user may not read it");
+        }
         if (options.dryRun()) {
             guard.requireSeen(mount, origin, 0);
             if (options.label() != null) {

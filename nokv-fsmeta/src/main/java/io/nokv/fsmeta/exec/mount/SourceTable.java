@@ -141,11 +141,13 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
     private void makeRoom(Txn txn, NamespaceReads reads, long directory) {
         RecordedPaths paths = new RecordedPaths(runner, reads, OwnedKind.SOURCE);
         int others = 0;
+        long[] above = reads.ancestors().path(directory);
         for (Map.Entry<Long, SourceRecord> other : rows(reads).entrySet()) {
-            if (!isInTree(reads, other.getKey())) {
+            long[] path = reads.directory(other.getKey()) == null ? null : reads.ancestors().path(other.getKey());
+            if (path == null || path[path.length - 1] != Namespace.ROOT_INODE) {
                 delete(txn, reads.mount, other.getKey(), other.getValue());
                 paths.end(txn, other.getKey(), other.getValue().address);
-            } else if (isBelow(reads, directory, other.getKey()) || isBelow(reads, other.getKey(), directory)) {
+            } else if (contains(above, other.getKey()) || contains(path, directory)) {
                 throw new NamespaceException(Reason.ALREADY_EXISTS,
                         "a directory above or below this one follows a source already; see the table sources");
             } else if (++others >= Source.MAX_PER_MOUNT) {
@@ -171,6 +173,10 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                         + " follows another source; move that directory out, or call drop_source for it");
             }
         }
+    }
+
+    private static boolean contains(long[] path, long directory) {
+        return Arrays.stream(path).anyMatch(at -> at == directory);
     }
 
     private static boolean isBelow(NamespaceReads reads, long directory, long ancestor) {

@@ -42,7 +42,7 @@ public final class ServerProcess extends ChildProcess {
     }
 
     /** Starts a server with a memory budget and the options that the launcher would give it, and waits until it is ready. */
-    static ServerProcess within(long memoryBytes, Path data, Path log) throws IOException {
+    public static ServerProcess within(long memoryBytes, Path data, Path log) throws IOException {
         return ready(new ServerProcess(budgeted(memoryBytes).command("server", "--memory", Long.toString(memoryBytes),
                 "--data", data.toString(), "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0",
                 "--postgres-port", "0"), log));
