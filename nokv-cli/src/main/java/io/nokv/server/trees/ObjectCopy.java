@@ -26,13 +26,14 @@ import org.jspecify.annotations.Nullable;
  * @param isWhole whether the root of a mount is restored as the root of a mount
  */
 record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean isWhole, boolean withGrants) {
+    static final String MAY_BE_REVOKED = "it was dropped after the snapshot, so they may have been revoked; grant access again, or restore with --with-grants";
     /** The failures that concern only one object. */
     private static final Set<Reason> REJECTIONS = Set.of(Reason.ALREADY_EXISTS, Reason.TOO_LARGE, Reason.NOT_FOUND,
             Reason.NOT_PERMITTED, Reason.UNSUPPORTED);
 
     /** Names the objects that the restore will not copy. */
     void reportOmitted() {
-        for (OwnedObjects owned : source.namespace().ownedObjects(source.name(), top, source.version())) {
+        for (OwnedObjects owned : source.owned(top)) {
             String reason = reasonToOmit(owned.kind());
             if (reason != null) {
                 target.leftBehind(owned.describe(), reason);
@@ -95,10 +96,16 @@ record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean is
     }
 
     private void copy(StoredView view) {
+        StoredView latest = source.namespace().storedViews().find(source.name(), view.name());
+        List<Long> readers = view.readers().stream()
+                .filter(id -> latest == null ? withGrants : latest.readers().contains(id)).toList();
+        if (latest == null && readers.size() < view.readers().size()) {
+            target.leftBehind("the grants of view " + view.name(), MAY_BE_REVOKED);
+        }
         attempt("view " + view.name(),
                 () -> target.send(new MountRestore.AddView(view.name(), view.query(), view.columns(),
                         source.ownerName(view.owner()),
-                        view.readers().stream().flatMap(source::granteeName).toList())));
+                        readers.stream().flatMap(source::granteeName).toList())));
     }
 
     private void copy(MountRecord.Index index) {

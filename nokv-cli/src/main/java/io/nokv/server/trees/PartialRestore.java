@@ -27,7 +27,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
     public record Counts(long entries, int tables) {}
 
     /** Restores one table, and returns its name. */
-    public String table(String name) {
+    public String table(String name, boolean withGrants) {
         try (NamespaceView view = source.namespace().view(source.version())) {
             TableReader reader = view.tables(source.name());
             StoredTable table = Optional.ofNullable(reader.find(name))
@@ -39,7 +39,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
                 target.warn("any inode numbers in table " + table.name() + " are those of mount " + source.name()
                         + " in the backup, and may belong to other files in mount " + target.mount);
             }
-            copy.run();
+            copy.run(withGrants);
             target.reportUnknownUsers();
             return table.name();
         }
@@ -78,7 +78,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             }
             int[] copiedTables = {0};
             long entries = files.write(begun.reasonToRenumber == null, copy -> {
-                copiedTables[0] = tables.run();
+                copiedTables[0] = tables.run(withGrants);
                 objects.copySettings(copy);
             });
             if (begun.needsFinish) {

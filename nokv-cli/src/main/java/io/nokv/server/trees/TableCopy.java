@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,21 +29,23 @@ final class TableCopy {
     private final BackupMount source;
     private final TableReader from;
     private final RestoreTarget target;
+    private final boolean isOfMount;
     private final List<StoredTable> tables;
     private final TableRestore.Finish finish;
     /** Whether the target supports {@link MountRestore}. Release 0.5.0 takes tables only into a mount that has never had any. */
     private boolean reservesIds = true;
 
-    /** @param withSettings whether the mount's limit and the users who may create tables are copied too */
+    /** @param isOfMount whether the mount's limit and the users who may create tables are copied too */
     TableCopy(BackupMount source, TableReader from, RestoreTarget target, List<StoredTable> tables,
-            boolean withSettings) {
+            boolean isOfMount) {
         this.source = source;
         this.from = from;
         this.target = target;
+        this.isOfMount = isOfMount;
         this.tables = new ArrayList<>(tables);
-        this.finish = withSettings
+        this.finish = isOfMount
                 ? new TableRestore.Finish(from.usage().limitBytes(),
-                        from.creators().stream().flatMap(source::granteeName).toList())
+                        source.tableCreators().stream().flatMap(source::granteeName).toList())
                 : NO_SETTINGS;
     }
 
@@ -76,8 +77,8 @@ final class TableCopy {
         }
     }
 
-    /** Copies the tables, and returns their number. */
-    int run() {
+    /** Copies the tables, and returns their number. A table that was dropped after its snapshot keeps its owner and grants only {@code withGrants}. */
+    int run(boolean withGrants) {
         if (isEmpty()) {
             return 0;
         }
@@ -88,7 +89,7 @@ final class TableCopy {
         }
         Iterator<Long> ids = LongStream.range(first, first + count).iterator();
         try {
-            tables.forEach(table -> copy(table, ids));
+            tables.forEach(table -> copy(table, ids, withGrants));
         } catch (NamespaceException e) {
             abandon(e);
             throw e;
@@ -110,7 +111,7 @@ final class TableCopy {
     }
 
     /** Gives the table new ids. Its definition refers to key spaces and sequences only by their positions. */
-    private void copy(StoredTable table, Iterator<Long> ids) {
+    private void copy(StoredTable table, Iterator<Long> ids, boolean withGrants) {
         StoredTable copy = new StoredTable(ids.next(), table.name(), ids.next(), Principals.NO_ID, List.of(),
                 table.spaces().stream().map(_ -> ids.next()).toList(),
                 table.sequences().stream().map(_ -> ids.next()).toList(),
@@ -120,10 +121,20 @@ final class TableCopy {
         }
         Map<String, Integer> grants = new TreeMap<>();
         // An old snapshot must not undo a revocation that the backup has.
-        StoredTable latest = Objects.requireNonNullElse(from.latest(table), table);
+        StoredTable latest = from.latest(table);
+        if (latest == null) {
+            latest = withGrants ? table : copy;
+            if (!withGrants && (table.owner() != Principals.NO_ID || !table.grants().isEmpty())) {
+                target.leftBehind("the owner and the grants of table " + table.name(), ObjectCopy.MAY_BE_REVOKED);
+            }
+        }
         for (StoredTable.Access grant : latest.grants()) {
             source.granteeName(grant.grantee())
                     .forEach(name -> grants.merge(name, grant.privileges(), (a, b) -> a | b));
+        }
+        if (!isOfMount && !grants.isEmpty()) {
+            target.warn("table " + table.name() + " gets its former grants for " + String.join(", ", grants.keySet())
+                    + "; revoke any that no longer apply");
         }
         target.send(new TableRestore.Publish(copy, from.size(table),
                 table.sequences().stream().map(sequence -> from.reservedValues(table, sequence)).toList(),

@@ -43,7 +43,8 @@ final class MountRestoreStep {
                 parts.indexes.ofColumns(gate::change).create(mount, index.name(), index.table(), index.keys());
             case MountRestore.AddSchedule schedule -> add(schedule);
             case MountRestore.AddGrant grant ->
-                parts.users.grant(grant.grantee(), mount, grant.directory(), grant.privilege());
+                idOf(grant.grantee()).ifPresent(
+                        _ -> parts.users.grant(grant.grantee(), mount, grant.directory(), grant.privilege()));
             case MountRestore.Finish _ -> numbers.finish(mount);
         }
         return new MountRestore.Result(number, names);

@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredView;
@@ -86,6 +88,18 @@ public final class BackupMount {
                 ? Arrays.stream(reads.ancestors().path(directory)).takeWhile(at -> at != top)
                         .mapToObj(at -> reads.entryOf(at).name()).toList().reversed()
                 : null;
+    }
+
+    /** Returns the users who may create tables at the backup's latest version. */
+    public List<Long> tableCreators() {
+        try (NamespaceView view = namespace.view(0)) {
+            return view.tables(name()).creators();
+        }
+    }
+
+    /** Returns the objects at or below a directory, with the backup's latest grants. */
+    public List<OwnedObjects> owned(long top) {
+        return OwnedInventory.below(reads, latest, top);
     }
 
     public List<StoredView> views() {

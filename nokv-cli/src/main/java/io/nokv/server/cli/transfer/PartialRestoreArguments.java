@@ -38,8 +38,8 @@ final class PartialRestoreArguments {
         String problem = null;
         if (asNode && isPartial()) {
             problem = "--as-node restores all mounts; omit --mount and --path" + (table == null ? "" : " and --table");
-        } else if (table != null && (path != null || to != null || withGrants)) {
-            problem = "--table restores a table under its own name and with its own grants; omit --path, --to and --with-grants";
+        } else if (table != null && (path != null || to != null)) {
+            problem = "--table restores a table under its own name; omit --path and --to";
         } else if (!isPartial() && (to != null || toMount != null || withGrants || hasAddress)) {
             problem = "--with-grants, --addr, --to and --to-mount require --mount or --path; "
                     + "a whole database can be restored only into an empty data directory (--data)";

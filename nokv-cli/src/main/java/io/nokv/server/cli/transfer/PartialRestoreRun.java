@@ -111,8 +111,9 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
             PartialRestore restore = new PartialRestore(source, new RestoreTarget(open.namespace(), into, this::warn),
                     mount() + " " + moment);
             if (part.table != null) {
-                terminal.out().println("restored table " + restore.table(part.table) + " in mount " + into
-                        + " from the backup of " + moment);
+                terminal.out()
+                        .println("restored table " + restore.table(part.table, part.withGrants) + " in mount " + into
+                                + " from the backup of " + moment);
                 return;
             }
             PartialRestore.Counts counts = restore.tree(contents, fromPath, toPath, part.withGrants);

@@ -23,6 +23,11 @@ public final class OwnedInventory {
      * removed directories.
      */
     public static List<OwnedObjects> below(NamespaceReads reads, long top) {
+        return below(reads, reads, top);
+    }
+
+    /** Works like {@link #below(NamespaceReads, long)}, but takes the grants from another version. */
+    public static List<OwnedObjects> below(NamespaceReads reads, NamespaceReads grants, long top) {
         reads.requireDirectory(top);
         Map<OwnedKind, Long> counts = new EnumMap<>(OwnedKind.class);
         Map<OwnedKind, List<String>> names = new EnumMap<>(OwnedKind.class);
@@ -34,7 +39,7 @@ public final class OwnedInventory {
             }
         });
         for (RowKind kind : RowKind.values()) {
-            rows.scan(kind);
+            new OwnedRows(kind == RowKind.USER ? grants : reads, rows.found()).scan(kind);
         }
         return names.entrySet().stream()
                 .map(kind -> new OwnedObjects(kind.getKey(), counts.getOrDefault(kind.getKey(), 0L), kind.getValue()))

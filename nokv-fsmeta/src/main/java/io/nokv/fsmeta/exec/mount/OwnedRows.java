@@ -3,8 +3,11 @@ package io.nokv.fsmeta.exec.mount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.read.SettingsRows;
@@ -83,7 +86,9 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
         forEach(Keys.userPrefix(), UserRecord::decode, (key, user) -> user.grants().stream()
                 .filter(grant -> grant.mount() == reads.mount)
                 .forEach(grant -> add(OwnedKind.GRANT,
-                        grant.privilege() + " for " + ((RowKey.User) RowKey.parse(key)).name(), grant.directory())));
+                        (grant.privilege() == Privilege.READ ? "SELECT" : "ALL") + " for "
+                                + ((RowKey.User) RowKey.parse(key)).name(),
+                        grant.directory())));
     }
 
     private void quotas() {
@@ -108,7 +113,9 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
     private void snapshots() {
         SettingsRows.snapshots(reads.view, reads.mount).entrySet().stream()
                 .sorted(Comparator.comparing(row -> row.getValue().fixed() == null)).forEach(row -> {
-                    String label = row.getValue().label();
+                    SnapshotInfo.Fixed fixed = row.getValue().fixed();
+                    boolean isDetached = !OwnedInventory.isAtOrBelow(reads, row.getKey().root(), Namespace.ROOT_INODE);
+                    String label = row.getValue().label() + (fixed != null && isDetached ? " of " + fixed.path() : "");
                     add(OwnedKind.SNAPSHOT, label.isEmpty() ? Long.toString(row.getKey().version()) : label,
                             row.getKey().root());
                 });

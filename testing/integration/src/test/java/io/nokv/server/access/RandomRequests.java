@@ -112,7 +112,7 @@ final class RandomRequests {
             entry("file_end", Arguments::small), entry("reserve_table_ids", Arguments::small),
             entry("query", _ -> "SELECT 1"), entry("ViewColumn.type", _ -> "int"), entry("readers", _ -> "public"),
             entry("AddIndex.table", _ -> "files"), entry("IndexKey.column", _ -> "SIZE"),
-            entry("checked_draft", a -> a.oneIn(4) ? a.version() : 0),
+            entry("checked_draft", a -> a.oneIn(4) ? a.directory() : 0),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}

@@ -21,6 +21,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
@@ -113,13 +114,14 @@ final class PartialRestoreTest {
                 "UPDATE files SET mode = 448, uid = 1001 WHERE path = '/home/ada'",
                 "CREATE TABLE boxes (id serial PRIMARY KEY, image bigint, class text UNIQUE)",
                 "INSERT INTO boxes (image, class) SELECT inode, name FROM files WHERE name IN ('z', 'a', 'm', 'deleted')",
-                "CREATE TABLE runs (k int PRIMARY KEY)", "INSERT INTO runs VALUES (1)");
+                "CREATE TABLE runs (k int PRIMARY KEY)", "INSERT INTO runs VALUES (1)", "GRANT SELECT ON runs TO bob");
         blob = write("/ds/old");
         write("/photos/a");
         namespace.setQuota("ml", inode("ml", "/ds"), 5_000, 0);
         v1 = namespace.createFixedSnapshot("ml", inode("ml", "/ds"), "v1", "", "", false).readVersion();
         namespace.createFixedSnapshot("ml", ROOT, "whole", "", "", false);
-        sql("ml", "DROP TABLE runs", "UPDATE files SET path = '/photos/m' WHERE name = 'm'",
+        sql("ml", "REVOKE SELECT ON runs FROM bob", "DROP TABLE runs",
+                "UPDATE files SET path = '/photos/m' WHERE name = 'm'",
                 "DELETE FROM files WHERE name IN ('old', 'deleted')",
                 "DELETE FROM files WHERE path IN ('/ds', '/inbox')");
         namespace.apply(new Mutation.Link("ml", inode("ml", "/photos/z"), ROOT, FileName.of("link")), null);
@@ -220,8 +222,8 @@ final class PartialRestoreTest {
 
     @Test
     void eachKindIsCopiedOrNamed() {
-        assertMentions(restore("--to-mount kinds").expect(0).err(), "v1 on ", "whole on /", "1 draft (/wip)",
-                "1 consumer (detector on /photos)", "1 journal", "1 grant (WRITE for ada on /photos)");
+        assertMentions(restore("--to-mount kinds").expect(0).err(), "v1 of /ds on ", "whole on /", "1 draft (/wip)",
+                "1 consumer (detector on /photos)", "1 journal", "1 grant (ALL for ada on /photos)");
         assertEquals(namespace.storedViews().list("ml"), namespace.storedViews().list("kinds"));
         assertEquals(List.of("by_label", "by_size"),
                 sql("kinds", "SELECT name FROM indexes WHERE name LIKE 'by%' ORDER BY 1"));
@@ -369,14 +371,20 @@ final class PartialRestoreTest {
         List<String> boxes = sql("ml", BOXES);
         assertMentions(restore("--table boxes").expect(1).err(), "\"boxes\"", "--to-mount");
         sql("ml", "DROP TABLE boxes");
-        assertEquals("", restore("--table boxes").expect(0).err());
+        assertMentions(restore("--table boxes").expect(0).err(), "former grants for ada");
         assertEquals(boxes, sql("ml", BOXES));
         assertEquals(List.of("5"), sqlAs("ada", "ml", "SELECT count(*) + 1 FROM boxes"));
         sql("ml", "INSERT INTO boxes (class) VALUES ('new')");
 
         assertMentions(restore("--table runs --to-mount tables").expect(1).err(), "runs", "boxes");
         assertNoMount("tables");
-        restore("--table RUNS --to-mount tables --as-of v1").expect(0);
+        assertMentions(restore("--table RUNS --to-mount tables --as-of v1").expect(0).err(),
+                "the grants of table runs");
+        restore("--table runs --to-mount shared --as-of v1 --with-grants").expect(0);
+        try (NamespaceView view = namespace.view(0)) {
+            assertEquals(List.of(0, 1), Stream.of("tables", "shared")
+                    .map(mount -> view.tables(mount).list().getFirst().grants().size()).toList());
+        }
         assertEquals(List.of("1", "0"), sql("tables", "SELECT k FROM runs", "SELECT count(*) FROM files"));
         restore("--table runs --path /ds").expect(2);
     }
@@ -399,7 +407,7 @@ final class PartialRestoreTest {
         namespace.createFixedSnapshot("purged", inode("purged", "/d"), "kept", "", "", false);
         namespace.apply(new Mutation.RemoveSubtree("purged", ROOT, FileName.of("d")), null);
         assertMentions(nokv("root", "trash empty --mount purged").expect(0).err(), "deletes 1 directory quota",
-                "keeps 1 snapshot (kept on ");
+                "keeps 1 snapshot (kept of /d on ");
         namespace.retireMount("purged");
         assertMentions(nokv("root", "mount purge purged").expect(0).err(), "deletes 1 table (results)",
                 "keeps 1 snapshot");
