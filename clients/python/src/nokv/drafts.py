@@ -120,7 +120,7 @@ class DraftCalls(TreeCalls):
             request.draft = self._inode(path)
         result, conflicts = self._merge(request)
         if not result.merged:
-            paths = ", ".join(repr(conflict.path) for conflict in conflicts[:_CONFLICTS_IN_MESSAGE])
+            paths = ", ".join(repr(conflict.path or ".") for conflict in conflicts[:_CONFLICTS_IN_MESSAGE])
             error = MergeConflict("CONDITION_FAILED", f"cannot merge {path!r} because of {len(conflicts)} conflicts, starting with "
                                                       f"{paths}; see the attribute conflicts, or choose a winner")
             error.conflicts = conflicts
