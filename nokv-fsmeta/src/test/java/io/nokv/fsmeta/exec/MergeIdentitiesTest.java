@@ -169,4 +169,16 @@ class MergeIdentitiesTest {
         t.expire();
         assertEquals("[]", conflicts());
     }
+
+    @Test
+    void aFileIsFoundWhereARollbackOfTheLastMergeHasRecreatedIt() {
+        run("/ds", "put a");
+        createDraft(0);
+        run("/work", "mv a b");
+        long before = merge(Winner.NONE).commitVersion() - 1;
+        run("/ds", "rm b");
+        t.fs.namespace().rollback(MOUNT, t.inodeOf("/ds"), before, t.inodeOf("/ds"), null, _ -> {});
+        run("/work", "rm b");
+        assertEquals("[b]", conflicts());
+    }
 }

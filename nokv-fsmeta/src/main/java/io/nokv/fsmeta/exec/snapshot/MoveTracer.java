@@ -36,8 +36,8 @@ final class MoveTracer {
         final boolean isOverwritten;
         byte @Nullable [] inDraft;
         byte @Nullable [] inOrigin;
-        /** Whether the inode that the entry had in the origin is known. */
-        private boolean hasCounterpart;
+        /** The earlier version of the origin that has this file at its path, and so gives its inode there. */
+        private @Nullable TreeNode knownAt;
 
         private Trace(byte[] path, TreeNode base, boolean isOverwritten) {
             this.path = path;
@@ -62,7 +62,7 @@ final class MoveTracer {
     private final List<Trace> batch = new ArrayList<>();
     private long batchBytes;
     private long reservedBytes;
-    private @Nullable ChangedEntries changedInOrigin;
+    private final Map<TreeNode, ChangedEntries> changedInOrigin = new HashMap<>();
 
     /**
      * @param tops the base as {@code before}, and the draft as {@code after}
@@ -143,13 +143,15 @@ final class MoveTracer {
                 && FileIdentity.match(trace.base, origin.resolve(trace.inDraft))) {
             trace.inOrigin = trace.inDraft;
         }
-        for (int i = 1; i < origins.size() && trace.inOrigin == null && !trace.hasCounterpart; i++) {
+        for (int i = 1; i < origins.size() && trace.inOrigin == null && trace.knownAt == null; i++) {
             TreeNode earlier = origins.get(i);
             if (earlier != null && earlier.hasTypeOf(trace.base)) {
                 byte[] path = follow(earlier, history.tops().get(i - 1), origin);
-                trace.hasCounterpart = !isDirectory && FileIdentity.match(trace.base, earlier);
+                trace.knownAt = !isDirectory && FileIdentity.match(trace.base, earlier)
+                        ? history.tops().get(i - 1)
+                        : null;
                 // Otherwise it may be another entry, which the last merge has renamed.
-                if (path != null && (trace.hasCounterpart || history.hasNewName(earlier.inode()))) {
+                if (path != null && (trace.knownAt != null || history.hasNewName(earlier.inode()))) {
                     trace.inOrigin = path;
                 }
             }
@@ -190,17 +192,20 @@ final class MoveTracer {
                 .toList(),
                 base, draft, changed, (trace, path) -> trace.inDraft = path);
         List<Trace> lost = batch.stream().filter(trace -> trace.inOrigin == null
-                && (!trace.hasCounterpart || FileIdentity.of(trace.base).survivesCopy())).toList();
+                && (trace.knownAt == null || FileIdentity.of(trace.base).survivesCopy())).toList();
         // The commit does not depend on what a search has passed over. Any writer of the origin would otherwise restart the merge.
         TreeNode present = new TreeNode.Reader(origin.reader().reads()).inode(origin.inode());
-        if (lost.stream().anyMatch(trace -> !trace.hasCounterpart)) {
+        if (lost.stream().anyMatch(trace -> trace.knownAt == null)) {
             search(lost, base, present, ChangedEntries.UNKNOWN, (trace, path) -> trace.inOrigin = path);
-        } else if (!lost.isEmpty()) {
-            TreeNode earlier = history.tops().getLast();
-            if (changedInOrigin == null) {
-                changedInOrigin = history.changedSince(earlier, memory);
+        } else {
+            for (TreeNode earlier : history.tops()) {
+                List<Trace> known = lost.stream().filter(trace -> earlier.equals(trace.knownAt)).toList();
+                if (!known.isEmpty()) {
+                    search(known, earlier, present,
+                            changedInOrigin.computeIfAbsent(earlier, top -> history.changedSince(top, memory)),
+                            (trace, path) -> trace.inOrigin = path);
+                }
             }
-            search(lost, earlier, present, changedInOrigin, (trace, path) -> trace.inOrigin = path);
         }
         batch.forEach(traces);
         batch.clear();
