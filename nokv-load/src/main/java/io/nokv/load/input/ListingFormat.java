@@ -27,8 +27,9 @@ record ListingFormat(InputFormat format, String command, Pattern entry, Pattern 
     /** The columns of ls -l after the link count. A group's name can contain spaces. */
     private static final String LS_COLUMNS = " ++(?<owner>\\S++)(?: ++(?<group>\\S.{0,100}?))?? ++" + SIZE + " ++"
             + LS_TIME + " (?<path>.+)";
-    private static final String STORAGE_CLASS = "STANDARD(?:_IA)?|REDUCED_REDUNDANCY|ONEZONE_IA|INTELLIGENT_TIERING|GLACIER(?:_IR)?|DEEP_ARCHIVE"
-            + "|OUTPOSTS|EXPRESS_ONEZONE|NEARLINE|COLDLINE|ARCHIVE|(?:MULTI_)?REGIONAL";
+    static final List<String> STORAGE_CLASSES = List.of("STANDARD_IA", "STANDARD", "REDUCED_REDUNDANCY", "ONEZONE_IA",
+            "INTELLIGENT_TIERING", "GLACIER_IR", "GLACIER", "DEEP_ARCHIVE", "OUTPOSTS", "EXPRESS_ONEZONE", "NEARLINE",
+            "COLDLINE", "ARCHIVE", "MULTI_REGIONAL", "REGIONAL");
     private static final String HASH = "(?<hash>\\p{XDigit}{32}|\\p{XDigit}{40}|\\p{XDigit}{56}|\\p{XDigit}{64}|\\p{XDigit}{96}|\\p{XDigit}{128})";
     private static final String TOTALS = " *Total (?:Objects|Size): .*";
     private static final String NOTHING = "(?!)";
@@ -43,7 +44,7 @@ record ListingFormat(InputFormat format, String command, Pattern entry, Pattern 
                     TOTALS),
             of(InputFormat.MC_LS, "mc ls",
                     "\\[(?<time>" + ISO_TIME + ") (?<zone>[-+\\w]+)] ++(?<rounded>[\\d.]+(?:[KMGTPE]i)?B) (?:(?<class>"
-                            + STORAGE_CLASS
+                            + String.join("|", STORAGE_CLASSES)
                             + ") )?+(?<version>\\S+ v\\d+ (?:PUT|DEL) )?(?<key>.+)",
                     TOTALS),
             // A directory has a hyphen where ls has a link count.

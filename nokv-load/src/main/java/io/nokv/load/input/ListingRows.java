@@ -191,6 +191,14 @@ final class ListingRows implements RowSource {
         if (group(entry, "version") != null) {
             throw new InputException("the listing has object versions; list the bucket without --versions");
         }
+        if (format() == InputFormat.MC_LS && entry.group("class") == null
+                && lines.terminatorState(true) != InputEnd.Terminator.PRESENT) {
+            // The class is optional, so its first letters would pass for a key.
+            if (ListingFormat.STORAGE_CLASSES.stream().anyMatch(name -> name.startsWith(entry.group("key")))) {
+                throw new InputException(
+                        "the listing ends inside a storage class; if that is a key, end the line with a line break");
+            }
+        }
         String mode = group(entry, "mode");
         String path = group(entry, "path");
         if (path != null && mode != null && format() == InputFormat.TAR) {

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.input.InputException;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
@@ -12,6 +13,7 @@ import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ final class DeletionCheck implements TreeSource {
     private boolean deletes;
     private @Nullable String evidence;
     private @Nullable UnterminatedRow truncated;
+    private @Nullable PathEntry previous;
 
     DeletionCheck(PathList list, String listedMount) {
         this.list = list;
@@ -49,9 +52,11 @@ final class DeletionCheck implements TreeSource {
         gaps.unterminated.stream().filter(row -> row.mount().equals(listedMount)).forEach(row -> compare(row, tree));
         try (TreeWriter writer = new TreeWriter(namespace, target, dryRun, this, counters)) {
             list.scan(listedMount, entry -> {
+                checkPrevious(entry, tree);
                 writer.accept(entry);
                 return true;
             });
+            checkPrevious(null, tree);
             writer.finish();
         }
         if (!deletes && counters.deleted.sum() == 0) {
@@ -63,6 +68,22 @@ final class DeletionCheck implements TreeSource {
                             + " has no terminator, and its last value is the start of a stored one" + REMEDY);
         }
         return evidence;
+    }
+
+    /** Detects a directory that find could not read. Removing its entries would have changed its mtime. */
+    private void checkPrevious(@Nullable PathEntry next, TreeEdits tree) {
+        PathEntry listed = previous;
+        previous = next;
+        if (listed != null && gaps.mayBeUnread(listed, next)) {
+            String path = BytePaths.of(listed.path);
+            Entry stored = tree.find(List.of(path)).get(path);
+            if (stored != null && stored.attributes().isDirectory()
+                    && stored.attributes().mtimeNs() == listed.get(EntryField.MTIME, 0)
+                    && !tree.isEmpty(stored.inode())) {
+                evidence = "the listing has no entries in /" + BytePaths.shown(path)
+                        + ", whose mtime is unchanged, so find may have failed to read it";
+            }
+        }
     }
 
     private void compare(UnterminatedRow row, TreeEdits tree) {

@@ -40,9 +40,12 @@ final class ListGaps {
 
     private final Deque<Counted> open = new ArrayDeque<>();
     private long pathBytes;
+    private @Nullable PathEntry previous;
+    private boolean hasUnread;
 
     boolean isEmpty() {
-        return shortfall == null && unterminated.isEmpty() && unlisted.isEmpty() && lackingSubdirectories.isEmpty();
+        return shortfall == null && !hasUnread && unterminated.isEmpty() && unlisted.isEmpty()
+                && lackingSubdirectories.isEmpty();
     }
 
     void addShortfall(@Nullable String evidence) {
@@ -64,6 +67,8 @@ final class ListGaps {
 
     /** Checks the next entry of the sorted list. */
     void visit(PathEntry entry) {
+        hasUnread |= previous != null && mayBeUnread(previous, entry);
+        previous = entry;
         if (!unlisted.isEmpty()) {
             // Several listings without recursion can complete each other.
             unlisted.remove(BytePaths.parent(BytePaths.of(entry.path)));
@@ -80,8 +85,16 @@ final class ListGaps {
         }
     }
 
+    /** Returns whether find has listed an entry as an empty directory that not every user can read. */
+    boolean mayBeUnread(PathEntry entry, @Nullable PathEntry next) {
+        return hasLinkCounts && entry.isDirectory() && (entry.get(EntryField.MODE, 0555) & 0555) != 0555
+                && entry.has(EntryField.MTIME)
+                && (next == null || !TreePaths.isBelow(next.path, entry.path));
+    }
+
     /** Ends the sorted list. */
     void finish() {
+        hasUnread |= previous != null && mayBeUnread(previous, null);
         while (!open.isEmpty()) {
             closeDirectory();
         }

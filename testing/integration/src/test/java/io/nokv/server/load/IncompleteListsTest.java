@@ -91,6 +91,23 @@ class IncompleteListsTest {
     }
 
     @Test
+    void aCutStorageClassIsNoKey() {
+        String start = "[2026-12-29 15:06:57 UTC]     5B STANDAR";
+        assertKept(target.sync(start + "D alpha\n" + start));
+    }
+
+    @Test
+    void anUnchangedMtimeRevealsADirectoryThatFindCouldNotRead() {
+        String[] format = {"--printf", "%y %m %T@ %P\\n"};
+        String listing = "f 644 1797777000 alpha\nd 755 1797777000 d\nf 644 1797777000 d/beta\n";
+        target.sync(listing + "d 755 1797777000 d/e\nf 644 1797777000 d/e/gamma\n", format).expect(0);
+        assertKept(target.sync(listing + "d 700 1797777000 d/e\n", format));
+        assertKept(target.sync(listing + "d 700 1797777000 d/e\n", format));
+        target.sync(listing + "d 700 1797777001 d/e\n", format).expect(0);
+        assertEquals("alpha d/ d/beta d/e/", target.paths());
+    }
+
+    @Test
     void linkCountsRevealAMissingSubdirectory() {
         assertKept(target.sync("d 3 .\nf 1 ./alpha\n", "--printf", "%y %n %p\\n"));
         target.sync("d 2 .\nf 1 ./alpha\n", "--printf", "%y %n %p\\n").expect(0);
