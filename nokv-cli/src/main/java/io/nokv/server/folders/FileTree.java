@@ -37,6 +37,11 @@ public abstract class FileTree {
     final NavigableMap<String, Item> items = new ConcurrentSkipListMap<>();
     /** The paths that exist, but are neither transferred nor changed. */
     final Set<String> skipped = new TreeSet<>();
+    /** The directories on which a file system is mounted. */
+    final Set<String> mountPoints = new TreeSet<>();
+    /** The permissions for a copy of the top directory. */
+    int topMode = 0755;
+    private boolean hasReportedAcl;
     private final Map<String, Details> details = new HashMap<>();
 
     FileTree() {}
@@ -63,6 +68,21 @@ public abstract class FileTree {
 
     final Details details(String path) {
         return Objects.requireNonNull(details.get(path));
+    }
+
+    /** Makes copies of an entry with an ACL private. Its mode shows the ACL's mask in place of the group's rights, and hides whom the ACL keeps out. */
+    final void restrictToOwner(String path, Transfers.Listener listener) {
+        if (path.isEmpty()) {
+            topMode &= 0700;
+        } else {
+            Details old = details(path);
+            details.put(path, new Details(old.mode & 0700, old.mtimeNs, old.stamp, old.isSettled));
+        }
+        if (!hasReportedAcl) {
+            hasReportedAcl = true;
+            listener.notice(
+                    "ACLs are not transferred, so only the owner can access new copies of entries such as ./" + path);
+        }
     }
 
     /** Leaves out the paths that the other side of a comparison has skipped. */

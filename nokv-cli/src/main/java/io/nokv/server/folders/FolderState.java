@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -48,6 +50,7 @@ public final class FolderState implements AutoCloseable {
     /** The label of an unfinished push; empty for a pull. */
     private String intendedLabel = "";
     private long databaseId;
+    private final Set<String> mountPoints = new TreeSet<>();
     private final Path directory;
     private final Path file;
     private final @Nullable FileChannel lock;
@@ -141,6 +144,21 @@ public final class FolderState implements AutoCloseable {
                 : Staging.drafts(dataset, id).stream().map(DraftInfo::base).toList();
     }
 
+    /** Fails if entries of the base are missing from a directory that has lost its file system. */
+    void requireMounted(FileTree folder) throws IOException {
+        for (String path : mountPoints) {
+            if (isUnmounted(path, folder)) {
+                throw new IOException("the file system at ./" + path
+                        + " is no longer mounted; mount it, or pass --force if it is gone for good");
+            }
+        }
+    }
+
+    private boolean isUnmounted(String path, FileTree folder) {
+        return !folder.mountPoints.contains(path) && !folder.items.keySet()
+                .containsAll((path.isEmpty() ? base : RelativePaths.below(base, path)).keySet());
+    }
+
     /** Records the base that a command is about to reach. The label is that of a push, or empty for a pull. */
     void intend(Map<String, Item> next, String label) {
         intended = new TreeMap<>(next);
@@ -154,6 +172,8 @@ public final class FolderState implements AutoCloseable {
 
     /** Stores the state with the digests of these trees. */
     void save(FileTree folder, StoredTree stored) throws IOException {
+        mountPoints.removeIf(path -> !isUnmounted(path, folder));
+        mountPoints.addAll(folder.mountPoints);
         digests.clear();
         folder.cacheDigests(digests);
         stored.cacheDigests(digests);
@@ -179,6 +199,10 @@ public final class FolderState implements AutoCloseable {
             for (Map.Entry<String, String> digest : digests.entrySet()) {
                 out.writeUTF(digest.getKey());
                 out.writeUTF(digest.getValue());
+            }
+            out.writeInt(mountPoints.size());
+            for (String path : mountPoints) {
+                out.writeUTF(path);
             }
             out.flush();
             out.writeLong(checked.getChecksum().getValue());
@@ -221,6 +245,9 @@ public final class FolderState implements AutoCloseable {
             }
             for (int left = in.readInt(); left > 0; left--) {
                 digests.put(in.readUTF(), in.readUTF());
+            }
+            for (int left = in.readInt(); left > 0; left--) {
+                mountPoints.add(in.readUTF());
             }
             if (checked.getChecksum().getValue() != in.readLong()) {
                 throw unusable(null);

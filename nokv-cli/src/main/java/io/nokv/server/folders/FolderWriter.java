@@ -47,8 +47,7 @@ final class FolderWriter {
         return stored.details(path).mode() | (item.isFile() ? 0400 : 0700);
     }
 
-    private FileAttribute<Set<PosixFilePermission>> permissions(String path) {
-        int mode = mode(path);
+    static FileAttribute<Set<PosixFilePermission>> permissions(int mode) {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(IntStream.range(0, 9)
                 .mapToObj(bit -> (mode & (0400 >> bit)) == 0 ? "-" : "rwx".substring(bit % 3, bit % 3 + 1))
                 .collect(Collectors.joining())));
@@ -71,7 +70,7 @@ final class FolderWriter {
         } else {
             Files.deleteIfExists(file);
             try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(file,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions(path)))) {
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions(mode(path))))) {
                 if (equal == null) {
                     stored.copy(path, out, transfers.listener::advance);
                 } else {
@@ -119,7 +118,7 @@ final class FolderWriter {
         Item item = stored.item(path);
         Path target = checked(path);
         if (Item.isDirectory(item)) {
-            Files.createDirectory(target, permissions(path));
+            Files.createDirectory(target, permissions(mode(path)));
         } else {
             Path file = download(path);
             if (!item.isFile()) {

@@ -1,5 +1,10 @@
 package io.nokv.server.folders;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
 import io.nokv.server.database.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +25,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A folder of this machine. The listing follows no symlink below the top, and fails if any directory cannot be read. */
 public final class LocalTree extends FileTree {
@@ -91,7 +99,42 @@ public final class LocalTree extends FileTree {
                 throw new IOException("cannot list " + tree.top.resolve(directory) + ": " + e.getMessage(), e);
             }
         }
+        tree.topMode = Status.of(tree.top).mode & 0777;
+        try (Posix posix = System.getProperty("os.name").equals("Linux") ? Posix.open() : null) {
+            List<String> all = Stream.concat(Stream.of(""), tree.items.keySet().stream()).toList();
+            Map<String, List<String>> byParent = all.stream().collect(Collectors.groupingBy(RelativePaths::parent));
+            for (String path : all) {
+                if (path.isEmpty() || Item.isDirectory(tree.item(path))) {
+                    tree.findMountAndAcls(path, byParent.getOrDefault(path, List.of()), posix, listener);
+                }
+            }
+        } catch (PosixException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         return tree;
+    }
+
+    /** Checks a directory and its entries. Only Linux, for which there is a {@code posix}, has bind mounts and POSIX ACLs. */
+    private void findMountAndAcls(String directory, List<String> paths, @Nullable Posix posix,
+            Transfers.Listener listener) throws IOException {
+        Path local = top.resolve(directory);
+        if (posix == null) {
+            if (!Files.getAttribute(local, "unix:dev").equals(Files.getAttribute(local.resolve(".."), "unix:dev"))) {
+                mountPoints.add(directory);
+            }
+            return;
+        }
+        try (Posix.Directory open = posix.openDirectory(local.toString().getBytes(UTF_8), false)) {
+            if (open.status().isMountPoint(open.parentDevice())) {
+                mountPoints.add(directory);
+            }
+            for (String path : paths) {
+                if (open.findXattr((path.isEmpty() ? "." : RelativePaths.name(path)).getBytes(UTF_8),
+                        PosixAcl.ACCESS) != null) {
+                    restrictToOwner(path, listener);
+                }
+            }
+        }
     }
 
     private void visit(String path, Path file, Predicate<Path> isOwn, Transfers.Listener listener) throws IOException {

@@ -1,12 +1,17 @@
 package io.nokv.server.folders;
 
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Stat;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -45,11 +50,26 @@ public final class Pull {
         this.transfers = transfers;
     }
 
+    /** Creates a missing folder, with no wider permissions than its stored directory has. */
+    public static void createFolder(Path folder, Dataset dataset, long directory, long version) throws IOException {
+        if (Files.notExists(folder)) {
+            Stat top = dataset.namespace().stat(dataset.mount(), EntryPath.ofInode(directory), Set.of(Stat.Part.XATTRS),
+                    version);
+            Files.createDirectories(folder.toAbsolutePath().getParent());
+            Files.createDirectories(folder, FolderWriter
+                    .permissions(StoredTree.hasAcl(top.xattrs()) ? 0700 : top.entry().attributes().mode() | 0700));
+        }
+    }
+
     /** Pulls a version, at which the dataset has the inode {@code directory}. */
     public Report run(long directory, long version, boolean isDryRun) throws IOException {
         transfers.listener.phase("listing " + dataset.path(), 0);
         StoredTree stored = StoredTree.list(dataset.contents(), directory, version);
+        stored.findAcls(transfers.listener);
         state.recover(dataset, folder, transfers);
+        if (policy != Policy.MIRROR) {
+            state.requireMounted(folder);
+        }
         stored.exclude(folder.skipped);
         stored.skipped.forEach(path -> transfers.listener.notice("skipping the stored entry " + path));
         folder.hash(state.digests,

@@ -61,6 +61,9 @@ public final class Push {
 
     public Report run() throws IOException {
         state.recover(dataset, folder, transfers);
+        if (!options.force) {
+            state.requireMounted(folder);
+        }
         for (int attempt = 1;; attempt++) {
             try {
                 SnapshotInfo existing = options.label == null ? null : dataset.labelled(options.label.name());
@@ -208,7 +211,7 @@ public final class Push {
             return staging.create(origin, version);
         }
         MutationResult created = namespace
-                .apply(Change.create(dataset.mount(), dataset.path(), NewInode.directory(0755))
+                .apply(Change.create(dataset.mount(), dataset.path(), NewInode.directory(folder.topMode))
                         .creatingParents(NewInode.directory(0755)).when(Condition.absent()), null);
         return staging.create(created.entry().inode(), created.version());
     }

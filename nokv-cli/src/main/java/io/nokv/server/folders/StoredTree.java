@@ -3,6 +3,7 @@ package io.nokv.server.folders;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentDirPage;
@@ -13,6 +14,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.Xattr;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -113,6 +115,25 @@ final class StoredTree extends FileTree {
                     + " is not valid UTF-8; rename it");
         }
         return text;
+    }
+
+    /** Finds the entries that have an ACL, before a pull copies their modes. */
+    void findAcls(Transfers.Listener listener) {
+        List<String> paths = items.keySet().stream().filter(path -> (details(path).mode() & 0077) != 0).toList();
+        for (int done = 0; done < paths.size();) {
+            List<Long> inodes = paths.subList(done, Math.min(paths.size(), done + PAGE)).stream()
+                    .map(path -> attributes(path).inode()).toList();
+            for (List<Xattr> xattrs : contents.namespace().batchListXattrs(contents.mount(), inodes, version)) {
+                if (hasAcl(xattrs)) {
+                    restrictToOwner(paths.get(done), listener);
+                }
+                done++;
+            }
+        }
+    }
+
+    static boolean hasAcl(List<Xattr> xattrs) {
+        return xattrs.stream().anyMatch(xattr -> xattr.name().equals(PosixAcl.ACCESS));
     }
 
     private Stat stat(String path) {

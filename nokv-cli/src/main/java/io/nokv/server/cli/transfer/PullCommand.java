@@ -17,7 +17,6 @@ import io.nokv.server.folders.Pull;
 import io.nokv.server.folders.Report;
 import io.nokv.server.folders.Transfers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,7 +73,7 @@ public final class PullCommand extends FolderCommand {
             long directory = namespace.lookupPath(mount(), named.path().bytes(), true, version).inode();
             Dataset dataset = new Dataset(contents, path);
             if (!dryRun) {
-                Files.createDirectories(Path.of(folder));
+                Pull.createFolder(Path.of(folder), dataset, directory, version);
             }
             try (FolderState base = FolderState.open(state == null ? Path.of(folder, FolderState.DIRECTORY) : state,
                     dataset, dryRun, this)) {

@@ -7,11 +7,19 @@ import static io.nokv.server.folders.Folders.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Minio;
 import io.nokv.testing.Tier;
@@ -22,6 +30,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -89,6 +99,58 @@ class FolderCommandsTest {
         assertHas("does not keep the bytes", run("snapshot rollback /ds/d/f v1").expect(0).err());
         run("push ~/a /ds --label v2 --force").expect(0);
         assertEquals("", run("snapshot create /ds --label v3 --fixed").expect(0).err());
+    }
+
+    private int shell(String command) throws InterruptedException {
+        return Programs.run(Map.of(), "sh", "-ec", "cd " + top + "; " + command).code();
+    }
+
+    /** Returns a command that sets an ACL whose mask has more rights than the group. */
+    private static String setAcl(String path, int mode) {
+        return "python3 -c \"import os; os.setxattr('" + path + "', 'system.posix_acl_access', bytes.fromhex('"
+                + HexFormat.of().formatHex(PosixAcl.ofMask(mode).encode()) + "'))\"";
+    }
+
+    private void assertPrivate(String... paths) throws IOException {
+        for (String path : paths) {
+            assertEquals("------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(top.resolve(path))).substring(3), path);
+        }
+    }
+
+    @Test
+    void anAclMaskDoesNotBecomeTheRightsOfTheGroup() throws Exception {
+        for (String path : List.of("a/d/f", "a/stored", "a/replaced")) {
+            write(top, path, "1");
+        }
+        assumeTrue(shell("chmod 700 a; " + setAcl("a/d", 0750)) == 0, "cannot set an ACL");
+        run("push ~/a /ds --label v1").expect(0);
+        try (Database database = Database.open(top.resolve("data"), DatabaseOptions.of(LocalServer.config()))) {
+            database.namespace()
+                    .apply(Change.of(new Mutation.SetXattr("default", 0, PosixAcl.ACCESS,
+                            PosixAcl.ofMask(0640).encode(), Mutation.XattrMode.ANY)).at(EntryPath.of("/ds/stored")),
+                            null);
+        }
+        run("pull /ds ~/b").expect(0);
+        assertPrivate("b/d", "b/stored", "b");
+        assertEquals(0, shell("echo 2 > a/replaced; " + setAcl("b/replaced", 0640)));
+        run("push ~/a /ds --label v2").expect(0);
+        run("pull /ds ~/b").expect(0);
+        assertPrivate("b/replaced");
+    }
+
+    @Test
+    void anUnmountedFileSystemIsNotTakenForAnEmptyDirectory() throws Exception {
+        assumeTrue(shell("mkdir -p a/sub; mount -t tmpfs tmpfs a/sub") == 0, "this user may not mount");
+        try {
+            write(top, "a/sub/x", "1");
+            run("push ~/a /ds --label v1").expect(0);
+        } finally {
+            assertEquals(0, shell("umount a/sub"));
+        }
+        assertHas("no longer mounted", run("push ~/a /ds --label v2").expect(1).err());
+        assertHas("no longer mounted", run("pull /ds ~/a").expect(1).err());
+        assertHas("1 removed", run("push ~/a /ds --label v2 --force").expect(0).out());
     }
 
     @Test
