@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
@@ -210,10 +211,22 @@ final class TableDraft {
             } else {
                 setDefault(field, spec.initial());
             }
-            field.source = converted(field.initial, spec.type(), field.column.id());
+            field.source = converted(field.initial, storedType(spec.type(), field.column), field.column.id());
             field.needsDefault = field.initial != null;
             added.addAll(spec.constraints());
         }
+    }
+
+    /** Returns a declared type without the modifiers that a table ignores. */
+    private static String storedType(String declared, TableColumn column) {
+        Column.Type element = column.id().element();
+        Column.Type scalar = element == null ? column.id() : element;
+        boolean ignoresModifiers = switch (scalar) {
+            case TIME, TIMESTAMP, LOCAL_TIMESTAMP, INTERVAL -> true;
+            case DECIMAL, VARCHAR -> element != null || column.precision() <= 0;
+            default -> false;
+        };
+        return ignoresModifiers ? PostgresType.of(scalar).sqlName() + (element == null ? "" : "[]") : declared;
     }
 
     private Field addField(String name, Column type) {

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks, isolation, batches and large statements on a permanent table with the rows 1 to 4. */
 final class TableRowsTest {
@@ -49,6 +51,25 @@ final class TableRowsTest {
     @AfterAll
     static void close() {
         SQL.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nokv", "postgresql"})
+    void anAddedColumnHasTheSameDefaultInOldAndNewRows(String dialect) {
+        SQL.update(a, "SET nokv.dialect = '" + dialect + "'");
+        SQL.update(a, "SET TIME ZONE 'Asia/Tokyo'");
+        List<String> columns = List.of("timestamp(0) DEFAULT timestamp '2020-01-01 00:00:01.2'",
+                "timestamptz(0) DEFAULT '2020-01-01 00:00:01.2+00'", "time(0) DEFAULT time '00:00:01.2'",
+                "numeric(5,2)[] DEFAULT array[1.231]", "numeric(5,2) DEFAULT 1.231", "numeric(5,-1) DEFAULT 123",
+                "varchar(2)[] DEFAULT array['abc']", "interval(0) DEFAULT interval '1.2 seconds'", "int[] DEFAULT '{}'",
+                "numeric DEFAULT 1.50");
+        for (int i = 0; i < columns.size(); i++) {
+            SQL.update(a, "ALTER TABLE jobs ADD c" + i + " " + columns.get(i));
+        }
+        SQL.update(a, "INSERT INTO jobs (id) VALUES (5)");
+        for (int i = 0; i < columns.size(); i++) {
+            assertEquals("1", run(a, "SELECT count(DISTINCT c" + i + "::text) FROM jobs"), columns.get(i));
+        }
     }
 
     @Test
