@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.sql.change.UserChanges.Place;
 import io.nokv.sql.exec.NamespacePath;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,8 @@ final class RevokedDirectories {
     private final List<String> grantees;
     /** The grantees' grants on removed directories, by mount. */
     private final Map<String, List<DetachedObject>> detached = new TreeMap<>();
+    /** Notices about the granted directories that had one of the paths before a rename. */
+    private final List<Map.Entry<Place, String>> renamed = new ArrayList<>();
 
     RevokedDirectories(LocalNamespace namespace, String defaultMount, List<String> grantees) {
         this.namespace = namespace;
@@ -55,16 +58,41 @@ final class RevokedDirectories {
         try (NamespaceView view = namespace.view(0)) {
             Long current = find(path, view.version());
             String real = current == null ? path.base() : NameEscapes.escape(view.pathOf(path.mount(), current));
-            Set<Long> earlier = grants.isEmpty() ? Set.of() : inKeptVersions(path);
+            List<Map.Entry<String, Long>> others = otherGrants(path.mount(), current);
+            Set<Long> earlier = grants.isEmpty() && others.isEmpty() ? Set.of() : inKeptVersions(path);
             grants.stream()
                     .filter(grant -> grant.paths().contains(path.base()) || grant.paths().contains(real)
                             || earlier.contains(grant.directory()))
                     .forEach(grant -> directories.add(grant.directory()));
+            for (Map.Entry<String, Long> other : others) {
+                long directory = other.getValue();
+                if (earlier.contains(directory) && !directories.contains(directory)) {
+                    renamed.add(Map.entry(new Place(path.mount(), directory), other.getKey() + " keeps a grant on "
+                            + NameEscapes.escape(view.pathOf(path.mount(), directory)) + ", and can still read it as "
+                            + text
+                            + " in earlier versions; revoke that grant too if it no longer applies"));
+                }
+            }
             if (current != null || directories.isEmpty()) {
                 directories.add(path.directory(view).inode());
             }
         }
         return directories.stream().map(directory -> new Place(path.mount(), directory)).toList();
+    }
+
+    /** Returns the grantee and the directory of each grant on a directory other than {@code current}. */
+    private List<Map.Entry<String, Long>> otherGrants(String mount, @Nullable Long current) {
+        return grantees.stream().map(namespace.users()::find).filter(Objects::nonNull)
+                .flatMap(user -> user.grants().stream().filter(grant -> grant.mount().equals(mount) && !grant.isWhole())
+                        .map(grant -> Map.entry(user.name(), grant.directory())))
+                .filter(grant -> !grant.getValue().equals(current)).toList();
+    }
+
+    /** Returns a notice for each remaining grant on a renamed directory that has one of the resolved paths in a snapshot or in the base of a draft. */
+    List<String> renamedNotices(List<Place> revoked) {
+        return renamed.stream().filter(notice -> !revoked.contains(notice.getKey())
+                && !revoked.contains(new Place(notice.getKey().mount(), Namespace.ROOT_INODE))).map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Returns the directories that the path has in snapshots and in the bases of drafts. */

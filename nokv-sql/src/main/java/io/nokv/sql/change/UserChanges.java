@@ -159,6 +159,7 @@ public final class UserChanges {
         }
         commit(users, revoke(users, places, statement));
         unmatched.forEach(notices);
+        directories.renamedNotices(places).forEach(notices);
         directories.remaining(places).ifPresent(
                 grant -> notices.accept(grant.details() + " can still read earlier versions of the removed directory "
                         + grant.directory() + " of mount " + grant.mount()

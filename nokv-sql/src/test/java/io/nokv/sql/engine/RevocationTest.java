@@ -237,4 +237,19 @@ final class RevocationTest {
         sql.fs.namespace().sources().change("m", ds, claim);
         assertEquals("", run(root, DETACHED));
     }
+
+    @Test
+    void revokingARotatedPathNamesTheRenamedDirectory() {
+        admin("GRANT SELECT ON DIRECTORY '/ds' TO ada");
+        String read = fixV1();
+        admin("UPDATE files SET path = '/ds.old' WHERE path = '/ds'", "INSERT INTO files (path) VALUES ('/ds/b')",
+                "GRANT SELECT ON DIRECTORY '/ds' TO ada", "REVOKE ALL ON DIRECTORY '/ds' FROM ada");
+        assertEquals(1, notices.size(), notices::toString);
+        assertTrue(notices.getFirst().contains("ada keeps a grant on /ds.old"), notices::toString);
+        assertEquals("/ds/a", run(ada, read));
+        notices.clear();
+        admin("GRANT SELECT ON DIRECTORY '/ds' TO ada", "REVOKE ALL ON DIRECTORY '/ds', '/ds.old' FROM ada");
+        assertEquals(List.of(), notices);
+        assertEquals("", run(ada, read));
+    }
 }
