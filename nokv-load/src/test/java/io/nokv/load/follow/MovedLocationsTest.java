@@ -2,6 +2,10 @@ package io.nokv.load.follow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.JournalEntry;
+import io.nokv.fsmeta.api.JournalQuery;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.load.directory.LocalMirror;
 import io.nokv.load.tree.FileContents;
@@ -10,8 +14,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +46,31 @@ class MovedLocationsTest {
             assertEquals(files > 1_000 ? List.of("") : List.of(), seen.stream().limit(3).toList());
             assertEquals(Set.of(), otherLocations(tree));
             assertEquals(inode, tree.stat(exchanges ? "ada/other" : "ada/report").inode());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hidden/d/plan, ada/report", "hidden/d, ada/report/plan"})
+    void theJournalShowsNoHiddenPathToARestrictedUser(String moved, String file, @TempDir Path directory)
+            throws IOException {
+        try (FollowedTree tree = new FollowedTree(directory)) {
+            tree.storesLocations = true;
+            tree.shell("mkdir -p hidden/d ada; touch hidden/d/plan");
+            tree.follow(LocalMirror.Watching.INOTIFY);
+            var all = tree.database.namespace();
+            all.users().create("root", null, true);
+            all.users().create("ada", null, false);
+            all.users().grant("ada", FollowedTree.MOUNT, tree.stat("ada").inode(), Privilege.READ);
+            all.journals().set(FollowedTree.MOUNT, 0, 0);
+            tree.shell("mv " + moved + " ada/report");
+            tree.catchUp(false);
+            List<JournalEntry> changes = new AccessControl(all, false).as("ada").journals().read(FollowedTree.MOUNT,
+                    JournalQuery.ALL, 100);
+            assertEquals(List.of(), changes.stream().map(JournalEntry::oldPath).filter(Objects::nonNull).toList());
+            assertEquals(List.of("file://" + tree.top + "/" + file),
+                    changes.stream().flatMap(change -> Stream.of(change.before(), change.after()))
+                            .filter(Objects::nonNull).map(JournalEntry.State::location)
+                            .filter(location -> !location.isEmpty()).distinct().toList());
         }
     }
 

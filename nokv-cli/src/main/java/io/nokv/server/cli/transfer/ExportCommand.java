@@ -3,6 +3,8 @@ package io.nokv.server.cli.transfer;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.server.cli.namespace.SnapshotVersion;
@@ -150,7 +152,7 @@ public final class ExportCommand implements Callable<Integer> {
                         "pass the snapshot's directory with --path (nokv snapshot list shows it)");
         for (String exported : mounts) {
             OwnedReport.ofExport(terminal, namespace, exported,
-                    namespace.lookupPath(exported, from.path().bytes(), true, from.version()).inode(), from.version());
+                    top(namespace, exported, from), from.version());
         }
         long[] names = {0};
         Trees.export(namespace, mounts, from.path().bytes(), from.version(), node -> {
@@ -158,5 +160,17 @@ public final class ExportCommand implements Callable<Integer> {
             names[0]++;
         });
         return names[0];
+    }
+
+    private long top(Namespace namespace, String exported, ResolvedPath from) {
+        try {
+            return namespace.lookupPath(exported, from.path().bytes(), true, from.version()).inode();
+        } catch (NamespaceException e) {
+            if (path == null && e.reason() == Reason.NOT_FOUND) {
+                throw new NamespaceException(e.reason(),
+                        e.getMessage() + "; if you have access only to a directory, name it with --path", e);
+            }
+            throw e;
+        }
     }
 }

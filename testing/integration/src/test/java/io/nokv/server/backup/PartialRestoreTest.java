@@ -390,6 +390,27 @@ final class PartialRestoreTest {
     }
 
     @Test
+    void aSnapshotDoesNotRestoreARevokedGrantOnAView() {
+        namespace.registerMount("views");
+        sql("views", "CREATE VIEW v AS SELECT 1 AS k", "GRANT SELECT ON v TO ada", "GRANT SELECT ON v TO bob");
+        namespace.createFixedSnapshot("views", ROOT, "shared", "", "", false);
+        sql("views", "REVOKE SELECT ON v FROM bob");
+        nokv("root", "backup " + path("with-views")).expect(0);
+        String command = "restore " + path("with-views") + " --mount views --as-of shared --to-mount ";
+        nokv("root", command + "views1").expect(0);
+        nokv("root", command + "views2 --with-grants").expect(0);
+        for (String mount : List.of("views1", "views2")) {
+            assertEquals(List.of(namespace.users().find("ada").id()),
+                    List.copyOf(namespace.storedViews().find(mount, "v").readers()));
+        }
+    }
+
+    @Test
+    void anExportOfAHiddenRootSuggestsAPath() {
+        assertMentions(nokv("ada", "export - --mount ml").expect(1).err(), "NOT_FOUND", "--path");
+    }
+
+    @Test
     void anExportNamesWhatItOmits() {
         assertMentions(nokv("root", "export - --mount ml").expect(0).err(), "1 table (boxes)", "1 view (split)",
                 "1 draft");

@@ -4,7 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -89,5 +96,25 @@ class UserCommandTest {
                         directory.resolve("admin").toString()).expect(0);
             }
         }
+    }
+
+    @Test
+    void theListShowsTheInodeOfADeletedDirectory() {
+        Path data = directory.resolve("data");
+        long inode;
+        try (Database database = Database.open(data, DatabaseOptions.defaults())) {
+            var namespace = database.namespace();
+            namespace.registerMount("m");
+            inode = namespace
+                    .apply(new Mutation.Create("m", Namespace.ROOT_INODE, FileName.of("d"), NewInode.directory(0755)),
+                            null)
+                    .entry().inode();
+            namespace.users().create("root", null, true);
+            namespace.users().create("ada", null, false);
+            namespace.users().grant("ada", "m", inode, Privilege.READ);
+            namespace.apply(new Mutation.RemoveDir("m", Namespace.ROOT_INODE, FileName.of("d")), null);
+        }
+        String list = CapturedRun.of("user", "list", "--json", "--data", data.toString()).expect(0).out();
+        assertTrue(list.contains("\"mount\":\"m\",\"path\":\"" + inode + "\""), list);
     }
 }
