@@ -60,6 +60,18 @@ final class AdvancingTransactionsTest {
     }
 
     @Tag(Tier.SYSTEM)
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE parent SET k = 1", "DELETE FROM parent"})
+    void aPlainWriteOfAnUnchangedRowKeepsTheVersion(String write) {
+        all(a, "BEGIN; SELECT k FROM parent FOR UPDATE");
+        all(b, "BEGIN");
+        CompletableFuture<String> waiting = blocked(b, write + " RETURNING k");
+        all(a, "INSERT INTO t VALUES (2, 2); COMMIT");
+        assertEquals("1", result(waiting));
+        assertEquals("1", run(b, "SELECT count(*) FROM t"));
+    }
+
+    @Tag(Tier.SYSTEM)
     @Test
     void aLockDoesNotAdvanceRepeatableRead() {
         all(a, "BEGIN; SELECT k FROM parent FOR UPDATE");
