@@ -86,7 +86,7 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
 
     /**
      * Makes the removal of a directory fail with CONDITION_FAILED if something is attached to it, or if {@link #creatingParents} with these attributes
-     * would give it another owner, mode or ACL.
+     * would give it another owner, mode or ACL. The removal of a tree checks only its top directory.
      */
     public Change ifImplied(NewInode directory) {
         return creatingParents(directory);

@@ -132,6 +132,7 @@ public final class BucketImport {
 
     private void write(PathList chunk, TargetDirectory target, String mount) {
         try (chunk; TreeWriter writer = new TreeWriter(namespace, target, options, chunk, counters)) {
+            chunk.setHasObjectKeys();
             chunk.check();
             chunk.read(mount, entry -> {
                 entry.listsXattrs = objects.hasDetails();

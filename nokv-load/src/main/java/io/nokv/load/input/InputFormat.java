@@ -47,6 +47,14 @@ public enum InputFormat {
         return reader == Reader.LISTING;
     }
 
+    /** Returns whether the format always lists the keys of an object store. */
+    public boolean listsObjects() {
+        return switch (this) {
+            case S3_INVENTORY, AWS_S3_LS, MC_LS, S3API, MC_JSON, GCS_INVENTORY -> true;
+            default -> false;
+        };
+    }
+
     /** Returns whether the format leaves it open if the file is text, JSON or Parquet. A {@link Dialect} only describes the columns. */
     boolean needsDetection() {
         return this == AUTO || reader == Reader.DIALECT;

@@ -198,6 +198,11 @@ final class ColumnMapping {
                 .anyMatch(i -> source.meaningOf(i).equals("key") && normalize(source.columns().get(i)).equals(path));
     }
 
+    /** Returns whether a file has a column for object keys. Unlike {@link #hasObjectKeys}, it needs no rows. */
+    static boolean hasKeyColumn(RowSource source) {
+        return source.columns().stream().anyMatch(name -> KEY_NAMES.contains(normalize(name)));
+    }
+
     /** Returns whether NoKV has written the file, so that its modes are decimal. */
     boolean hasDecimalModes() {
         return source.columns().containsAll(List.of("link_count", "rdev")) || isSqlTable;

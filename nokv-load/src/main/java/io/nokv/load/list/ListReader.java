@@ -76,6 +76,9 @@ public final class ListReader {
         AdaptedRows source = new AdaptedRows(file, sample(file), options, partitions);
         List<Row> sample = sample(source);
         if (sample.isEmpty()) {
+            if (options.format().listsObjects() || ColumnMapping.hasKeyColumn(source)) {
+                list.setHasObjectKeys();
+            }
             skippedRows += source.skippedRows();
             addShortfall(file.end().shortfall());
             return;
@@ -84,6 +87,9 @@ public final class ListReader {
             reportFormat(source.specificFormat());
         }
         ColumnMapping mapping = new ColumnMapping(source, options, sample);
+        if (mapping.hasObjectKeys()) {
+            list.setHasObjectKeys();
+        }
         EntryParser parser = new EntryParser(source, mapping, options, sample);
         String label = (name.isEmpty() ? "" : name + ", ")
                 + (source.format() == InputFormat.PARQUET ? "row " : "line ");

@@ -37,6 +37,7 @@ public final class PathList implements TreeSource, AutoCloseable {
     private final Set<String> notices = new LinkedHashSet<>();
     private final ListGaps gaps = new ListGaps();
     private boolean hasAllXattrs;
+    private boolean hasObjectKeys;
     private boolean hasUnreadRows;
     private boolean hasRejectedRows;
     private long size;
@@ -182,6 +183,16 @@ public final class PathList implements TreeSource, AutoCloseable {
     @Override
     public Deletion deletion() {
         return gaps.unterminated.isEmpty() ? Deletion.TRASH_DIRECTORIES : Deletion.TRASH_ALL;
+    }
+
+    /** Declares that the paths are the keys of an object store. */
+    public void setHasObjectKeys() {
+        hasObjectKeys = true;
+    }
+
+    @Override
+    public boolean impliesDirectories() {
+        return hasObjectKeys;
     }
 
     ListGaps gaps() {

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Deletes stored entries, including everything below a directory, and counts them. It has its own transactions, and belongs to one thread. */
 final class Removal {
@@ -44,7 +45,69 @@ final class Removal {
                 flush();
             }
         } else if (context.source().confirmDeletion()) {
-            removeAll(context.source().deletable(Map.of(pathOf(parent, stored), stored)));
+            Map<String, Entry> absent = context.source().deletable(Map.of(pathOf(parent, stored), stored));
+            if (context.source().impliesDirectories()) {
+                absent.forEach(this::removeUnprotected);
+            } else {
+                removeAll(absent);
+            }
+        }
+    }
+
+    /** Deletes a tree, except for its {@link ProtectedDirectories}. */
+    private void removeUnprotected(String path, Entry top) {
+        try {
+            Set<String> kept = ProtectedDirectories.find(context, path, top);
+            Deque<Map.Entry<String, Entry>> pending = new ArrayDeque<>();
+            if (kept.isEmpty()) {
+                remove(BytePaths.shown(path), top);
+            } else {
+                pending.push(Map.entry(path, top));
+            }
+            while (!pending.isEmpty()) {
+                empty(pending.pop(), kept, pending);
+            }
+        } catch (NamespaceException e) {
+            // NOT_FOUND means that another client is removing the tree.
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+        }
+        commit();
+    }
+
+    /** Moves the entries of a directory to the trash, and adds those that stay to {@code pending}. */
+    private void empty(Map.Entry<String, Entry> directory, Set<String> kept, Deque<Map.Entry<String, Entry>> pending) {
+        FileName after = null;
+        do {
+            DirPage page = context.namespace().readDirPlus(context.mount(), directory.getValue().inode(), after, PAGE,
+                    0);
+            List<Entry> files = new ArrayList<>();
+            for (Entry entry : page.entries()) {
+                String path = BytePaths.join(directory.getKey(), entry.name().bytes());
+                if (!entry.attributes().isDirectory()) {
+                    context.counters().addDeletion(BytePaths.shown(path));
+                    files.add(entry);
+                } else if (kept.contains(path)) {
+                    pending.push(Map.entry(path, entry));
+                } else {
+                    remove(BytePaths.shown(path), entry);
+                }
+            }
+            trashFiles(files);
+            after = page.next();
+        } while (after != null);
+    }
+
+    /** Moves files to the trash in batches. The first one shows whether the user can use the trash. */
+    private void trashFiles(List<Entry> files) {
+        if (files.isEmpty() || !moveToTrash(files.getFirst())) {
+            delete(files);
+            return;
+        }
+        for (Entry file : files.subList(1, files.size())) {
+            add(new Mutation.RemoveSubtree(context.mount(), file.parent(), file.name()));
+            context.counters().trashed.add(context.options().dryRun() ? 0 : 1);
         }
     }
 

@@ -100,6 +100,11 @@ public interface TreeSource {
         return false;
     }
 
+    /** Returns whether the source has a directory only while it has a key below it. A protected directory is then emptied instead of deleted. */
+    default boolean impliesDirectories() {
+        return false;
+    }
+
     default Deletion deletion() {
         return Deletion.PERMANENT;
     }

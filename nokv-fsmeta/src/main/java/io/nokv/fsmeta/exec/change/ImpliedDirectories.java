@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -12,7 +13,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
 import java.util.List;
 
-/** The check that an empty directory exists only because a path led through it, so that removing it and creating it again loses nothing. */
+/** The check that a directory exists only because a path led through it, so that removing it and creating it again loses nothing. */
 public final class ImpliedDirectories {
     private ImpliedDirectories() {}
 
@@ -23,16 +24,26 @@ public final class ImpliedDirectories {
      * @throws NamespaceException CONDITION_FAILED if the directory is not implied
      */
     public static void require(ChangeSet changes, Mutation.RemoveDir remove, NewInode template) {
+        require(changes, remove, remove.parent(), remove.name(), template);
+    }
+
+    /** Checks the top directory of a tree in the same way, whether or not it is empty. */
+    public static void require(ChangeSet changes, Mutation.RemoveSubtree remove, NewInode template) {
+        require(changes, remove, remove.parent(), remove.name(), template);
+    }
+
+    private static void require(ChangeSet changes, Mutation remove, long parent, FileName name, NewInode template) {
         MutationChecks.check(remove);
         MountChanges m = changes.on(remove.mount());
-        Permissions.ofCall(m.reads, remove.parent(), Permissions.SEARCH);
-        Found found = m.reads.dentry(remove.parent(), remove.name());
-        if (found == null || !found.isDirectory() || m.reads.requireDirectory(found.inode()).state().entries() != 0) {
+        Permissions.ofCall(m.reads, parent, Permissions.SEARCH);
+        Found found = m.reads.dentry(parent, name);
+        if (found == null || !found.isDirectory() || (remove instanceof Mutation.RemoveDir
+                && m.reads.requireDirectory(found.inode()).state().entries() != 0)) {
             return;
         }
-        if (!matches(m, m.reads.attributes(found), recreation(m, remove.parent(), template))
+        if (!matches(m, m.reads.attributes(found), recreation(m, parent, template))
                 || !changes.shared.attachments.of(m.reads, found.inode()).isEmpty()) {
-            throw new NamespaceException(Reason.CONDITION_FAILED, "directory " + remove.name() + " of mount "
+            throw new NamespaceException(Reason.CONDITION_FAILED, "directory " + name + " of mount "
                     + remove.mount() + " is not implied: it has its own owner, mode or extended attributes,"
                     + " or something is attached to it");
         }

@@ -86,6 +86,7 @@ record Operands(Operand source, @Nullable Operand destination) {
                     + " DIRECTORY, not " + parents.type());
         }
         if (parents != null && !(change.mutation() instanceof Mutation.RemoveDir)
+                && !(change.mutation() instanceof Mutation.RemoveSubtree)
                 && (change.mutation() instanceof Mutation.Create ? change.path() : change.toPath()) == null) {
             throw invalid(
                     "the field `parents` is allowed only if the call creates, links or renames an entry by path,"

@@ -374,6 +374,8 @@ public final class Transactions {
             }
             if (change.parents() != null && mutation instanceof Mutation.RemoveDir remove) {
                 ImpliedDirectories.require(changes, remove, change.parents());
+            } else if (change.parents() != null && mutation instanceof Mutation.RemoveSubtree remove) {
+                ImpliedDirectories.require(changes, remove, change.parents());
             }
         }
         return changes.applyOfClient(mutation, false);

@@ -123,6 +123,21 @@ class SyncSafetyTest {
     }
 
     @Test
+    void aListOfKeysKeepsAnEmptiedDirectoryWithAQuota() {
+        StringBuilder keys = new StringBuilder("key,size\nother,1\na/team/1,1\na/team/2,1\na/team/3,1\n");
+        for (int i = 0; i < 70; i++) {
+            keys.append("a/plain").append(i).append("/f,1\n");
+        }
+        load(keys.toString()).expect(0);
+        namespace.setQuota(mount, inode("/a/team"), 100, 0);
+        load("key,size\nother,1\n", "--sync", "--delete").expect(0);
+        assertEquals(List.of("team"), names(inode("/a")));
+        assertEquals(List.of(), names(inode("/a/team")));
+        assertEquals(100, namespace.quota(mount, inode("/a/team")).limitBytes());
+        assertEquals(73, names(Namespace.TRASH_INODE).size());
+    }
+
+    @Test
     void oneMatchOrADeclaredFormatAllowsDeletions() {
         load(LIST, "--sync", "--delete").expect(0);
         load("b.txt\nc.txt\n", "--sync", "--delete").expect(0);
