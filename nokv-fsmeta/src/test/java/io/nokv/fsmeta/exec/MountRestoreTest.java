@@ -25,15 +25,18 @@ import io.nokv.fsmeta.fsck.Finding;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The steps of a partial restore in each type of store. */
+@Tag(Tier.SYSTEM_CASES)
 class MountRestoreTest {
     private static final byte[] FENCE = new GroupFenceRecord(100, 0, 0, 0, 0).encode();
     private static final MountRestore BEGIN = new MountRestore.Begin("backup", FENCE, 50);

@@ -38,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -91,6 +92,8 @@ final class OldBackupTest {
             namespace.scheduleSnapshots(MOUNT, data, 0, 1, 0);
             Await.until("the scheduled snapshot", () -> namespace.snapshots(MOUNT).size() == 2);
             mkdir(namespace, "last");
+            // A journal is trimmed by pages, so the old changes must not share one with those after the restore.
+            awaitJournaled(namespace, "/last");
             backedUp = Instant.ofEpochMilli(clock.wallMillis());
             BackupJob.run(namespace, backups, new BackupJob.Options(path("backups"), 0, 30 * DAY), clock, _ -> {});
         }
@@ -116,6 +119,12 @@ final class OldBackupTest {
     private static long mkdir(Namespace namespace, String name) {
         return namespace.apply(new Mutation.Create(MOUNT, ROOT, FileName.of(name), NewInode.directory(0755)), null)
                 .entry().inode();
+    }
+
+    private static void awaitJournaled(Namespace namespace, String path) {
+        Await.until("the journal to have " + path,
+                () -> namespace.journals().read(MOUNT, JournalQuery.ALL, 100).stream()
+                        .anyMatch(change -> Arrays.equals(change.path(), path.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Returns the kinds of which the database still has the backup's object. */
@@ -167,7 +176,7 @@ final class OldBackupTest {
         assertTrue(out.contains("grace period of 7 days"), out);
         clock.passMillis(DAY);
         try (Database database = open(name)) {
-            Await.until("the old objects to expire", () -> survivors(database.namespace()).isEmpty());
+            Await.value("the old objects to expire", () -> survivors(database.namespace()), Set::isEmpty);
             assertEquals(0, database.check(_ -> {}).findings());
         }
     }
@@ -248,6 +257,8 @@ final class OldBackupTest {
                 DatabaseOptions.of(config), _ -> {})) {
             database.namespace().journals().set(MOUNT, DAY, 0);
             mkdir(database.namespace(), "stored");
+            // A backup of rows lacks the change log, so its journal would have a GAP row for a pending change.
+            awaitJournaled(database.namespace(), "/stored");
         }
         CapturedRun.of("backup", path("rows.tar"), "--config", file.toString()).expect(0);
         assertTrue(CapturedRun
