@@ -62,12 +62,42 @@ final class ReserveFileVfs extends ForwardingVfs implements AutoCloseable {
             if (heldBytes > maxBytes) {
                 setSize(maxBytes);
             } else if (reachable >= STEP_BYTES) {
-                setSize(heldBytes + reachable);
-                exhausted = false;
+                if (tryExtend(reachable)) {
+                    exhausted = false;
+                } else if (exhausted) {
+                    extendWithinQuota(reachable);
+                }
             }
             exhausted &= minBytes - heldBytes >= STEP_BYTES;
         } finally {
             resizing.release();
+        }
+    }
+
+    /**
+     * Extends the file by a part of {@code rejectedBytes}, and leaves one step free. Under a quota, the space that a compaction has freed counts as
+     * available only once the file holds it again.
+     */
+    private void extendWithinQuota(long rejectedBytes) {
+        for (long bytes = rejectedBytes; bytes > 2 * STEP_BYTES;) {
+            bytes = Math.max(2 * STEP_BYTES, bytes / 2);
+            if (tryExtend(bytes)) {
+                setSize(heldBytes - STEP_BYTES);
+                return;
+            }
+        }
+    }
+
+    /** Extends the file by {@code bytes}, or returns false if there is no space for them. */
+    private boolean tryExtend(long bytes) {
+        try {
+            setSize(heldBytes + bytes);
+            return true;
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.NO_SPACE) {
+                throw e;
+            }
+            return false;
         }
     }
 
