@@ -220,7 +220,11 @@ abstract class BackgroundCosts {
         print(counted, "reclaiming " + directories.size() + " directories", traffic.byKind());
         Traffic sent = traffic.only(call -> call.caller() == mountLeader);
         assertTrue(count(sent, NodeCall.RECLAIM) <= directories.size() + 8, sent.byKind()::toString);
-        assertFalse(sent.only(call -> call.kind() != NodeCall.RECLAIM).regions().size() > 8,
+        // Each region locks its entries in "top", so the leader of "top" checks the status of their transactions. It may lead the mount too.
+        Set<NodeCall> expected = counted.mount().leaderOf(top) == mountLeader
+                ? EnumSet.of(NodeCall.RECLAIM, NodeCall.STATUS, NodeCall.STATUSES)
+                : EnumSet.of(NodeCall.RECLAIM);
+        assertFalse(sent.only(call -> !expected.contains(call.kind())).regions().size() > 8,
                 () -> "the mount's leader neither reads nor writes the other regions: " + sent.byKind());
         assertTrue(sent.only(call -> call.kind() == NodeCall.RECLAIM).callees().size() >= counted.stores() - 2);
     }
