@@ -14,8 +14,10 @@ import io.nokv.testing.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,12 +78,23 @@ public record Release(String version, String commit) {
     /** Returns the built source tree, from {@code -Dnokv.releases=DIR} or {@code .nokv-build/releases}. Builds it if it is missing. */
     public Path tree() throws IOException, InterruptedException {
         Path tree = Path.of(System.getProperty("nokv.releases", Programs.installed("releases").toString()), commit);
+        // The tests of another JVM may need the same release.
+        Path lock = Files.createDirectories(tree).resolveSibling(commit + ".lock");
+        synchronized (Release.class) {
+            try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                    var _ = channel.lock()) {
+                buildIfMissing(tree);
+            }
+        }
+        return tree;
+    }
+
+    private void buildIfMissing(Path tree) throws IOException, InterruptedException {
         if (!Files.exists(tree.resolve(".nokv-build/class-path"))) {
             unpack(tree);
             run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", "off"),
                     tree.resolve("nokv").toString(), "build");
         }
-        return tree;
     }
 
     /** Writes the commit's files into {@code tree}, and returns it. */
