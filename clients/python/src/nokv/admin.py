@@ -26,6 +26,7 @@ class Storage:
     location_prefixes: tuple[str, ...] = ()
     s3_endpoint: str = ""
     s3_region: str = ""
+    inline_bytes: int = 0
 
     @property
     def restricts_locations(self) -> bool:
@@ -45,7 +46,7 @@ class Mount:
     def parse(message: pb.MountInfo) -> Mount:
         storage = message.storage
         return Mount(message.name, message.state == pb.MountInfo.STATE_RETIRED, message.registered_at_ms,
-                     Storage(storage.blob_store, tuple(storage.location_prefixes), storage.s3_endpoint, storage.s3_region))
+                     Storage(storage.blob_store, tuple(storage.location_prefixes), storage.s3_endpoint, storage.s3_region, storage.inline_bytes))
 
 
 @dataclass(frozen=True)
@@ -159,8 +160,11 @@ class AdminCalls(Calls):
         """Replaces all storage settings of the mount. Only an administrator may call it."""
         request = pb.SetMountStorageRequest(mount=self.mount, storage=pb.MountStorage(
             blob_store=storage.blob_store, location_prefixes=storage.location_prefixes, s3_endpoint=storage.s3_endpoint,
-            s3_region=storage.s3_region))
-        return self._cache(self._call("SetMountStorage", request, pb.MountInfo, Repeat.NEVER))
+            s3_region=storage.s3_region, inline_bytes=storage.inline_bytes))
+        changed = self._cache(self._call("SetMountStorage", request, pb.MountInfo, Repeat.NEVER))
+        if storage.inline_bytes and not changed.storage.inline_bytes:
+            raise NokvError("UNSUPPORTED", "inline_bytes needs a server of release 0.6.0; the other settings were stored")
+        return changed
 
     def retire_mount(self) -> Mount:
         """Makes the mount permanently read-only."""

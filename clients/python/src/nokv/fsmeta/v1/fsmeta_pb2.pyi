@@ -1594,16 +1594,18 @@ class MountInfo(_message.Message):
     def __init__(self, name: _Optional[str] = ..., root_inode: _Optional[int] = ..., schema_version: _Optional[int] = ..., state: _Optional[_Union[MountInfo.State, str]] = ..., registered_at_ms: _Optional[int] = ..., retired_at_ms: _Optional[int] = ..., storage: _Optional[_Union[MountStorage, _Mapping]] = ...) -> None: ...
 
 class MountStorage(_message.Message):
-    __slots__ = ["blob_store", "location_prefixes", "s3_endpoint", "s3_region"]
+    __slots__ = ["blob_store", "inline_bytes", "location_prefixes", "s3_endpoint", "s3_region"]
     BLOB_STORE_FIELD_NUMBER: _ClassVar[int]
+    INLINE_BYTES_FIELD_NUMBER: _ClassVar[int]
     LOCATION_PREFIXES_FIELD_NUMBER: _ClassVar[int]
     S3_ENDPOINT_FIELD_NUMBER: _ClassVar[int]
     S3_REGION_FIELD_NUMBER: _ClassVar[int]
     blob_store: str
+    inline_bytes: int
     location_prefixes: _containers.RepeatedScalarFieldContainer[str]
     s3_endpoint: str
     s3_region: str
-    def __init__(self, blob_store: _Optional[str] = ..., location_prefixes: _Optional[_Iterable[str]] = ..., s3_endpoint: _Optional[str] = ..., s3_region: _Optional[str] = ...) -> None: ...
+    def __init__(self, blob_store: _Optional[str] = ..., location_prefixes: _Optional[_Iterable[str]] = ..., s3_endpoint: _Optional[str] = ..., s3_region: _Optional[str] = ..., inline_bytes: _Optional[int] = ...) -> None: ...
 
 class MutationResponse(_message.Message):
     __slots__ = ["entry", "error", "inode_removed", "replaced", "version"]

@@ -128,6 +128,11 @@ public final class MountContents implements AutoCloseable {
         return new FileAppender(this, file);
     }
 
+    /** Returns the size up to which a gateway stores a new file inline, or 0. The setting is cached for a few seconds. */
+    public int inlineBytes() {
+        return shared.stores.storage().inlineBytes();
+    }
+
     /** Begins the content of a whole file. {@code near} is the file or directory that will use it, or 0. */
     public StagedContent stage(long near) {
         return new StagedContent(new BlobWriter(this, near));

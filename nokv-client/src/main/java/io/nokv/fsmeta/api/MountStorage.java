@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param blobStore an absolute directory, a {@code file:///} URL, or {@code s3://bucket/prefix}
  * @param locationPrefixes the URLs below which locations may be read
  * @param s3Endpoint the URL of an S3 service other than AWS
+ * @param inlineBytes the size up to which gateways store a new file in the database instead of a blob; 0 for none
  */
-public record MountStorage(String blobStore, List<String> locationPrefixes, String s3Endpoint, String s3Region) {
+public record MountStorage(String blobStore, List<String> locationPrefixes, String s3Endpoint, String s3Region,
+        int inlineBytes) {
     public static final MountStorage NONE = new MountStorage("", List.of(), "", "");
     public static final int MAX_PREFIXES = 64;
     public static final int MAX_URL_BYTES = 1_024;
@@ -31,16 +33,24 @@ public record MountStorage(String blobStore, List<String> locationPrefixes, Stri
         locationPrefixes = List.copyOf(locationPrefixes);
     }
 
+    public MountStorage(String blobStore, List<String> locationPrefixes, String s3Endpoint, String s3Region) {
+        this(blobStore, locationPrefixes, s3Endpoint, s3Region, 0);
+    }
+
     public MountStorage withBlobStore(String url) {
-        return new MountStorage(url, locationPrefixes, s3Endpoint, s3Region);
+        return new MountStorage(url, locationPrefixes, s3Endpoint, s3Region, inlineBytes);
     }
 
     public MountStorage withLocationPrefixes(List<String> prefixes) {
-        return new MountStorage(blobStore, prefixes, s3Endpoint, s3Region);
+        return new MountStorage(blobStore, prefixes, s3Endpoint, s3Region, inlineBytes);
     }
 
     public MountStorage withS3(String endpoint, String region) {
-        return new MountStorage(blobStore, locationPrefixes, endpoint, region);
+        return new MountStorage(blobStore, locationPrefixes, endpoint, region, inlineBytes);
+    }
+
+    public MountStorage withInlineBytes(int bytes) {
+        return new MountStorage(blobStore, locationPrefixes, s3Endpoint, s3Region, bytes);
     }
 
     /**
@@ -99,6 +109,10 @@ public record MountStorage(String blobStore, List<String> locationPrefixes, Stri
         }
         require("the S3 endpoint", s3Endpoint, s3Endpoint.isEmpty() || isEndpoint(s3Endpoint),
                 "a URL such as https://host:9000");
+        if (inlineBytes < 0 || inlineBytes > Content.MAX_INLINE_BYTES) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the size limit of inline files must be 0 to " + Content.MAX_INLINE_BYTES + " bytes");
+        }
         if (!s3Region.matches("[\\w-]{0,64}")) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the S3 region must be a name such as us-east-1");
         }

@@ -151,8 +151,13 @@ final class RemoteContents implements Contents {
 
     @Override
     public Mount setStorage(String mount, MountStorage storage) {
-        return WireValues.mount(connection.call(Rpc.SET_MOUNT_STORAGE,
+        Mount changed = WireValues.mount(connection.call(Rpc.SET_MOUNT_STORAGE,
                 SetMountStorageRequest.newBuilder().setMount(mount).setStorage(WireContents.storage(storage)).build()));
+        if (storage.inlineBytes() != 0 && changed.storage().inlineBytes() == 0) {
+            throw new NamespaceException(Reason.UNSUPPORTED,
+                    "the size limit of inline files needs a server of release 0.6.0; the other settings were stored");
+        }
+        return changed;
     }
 
     private static BlobsRequest request(String mount, List<BlobId> blobs) {

@@ -47,6 +47,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     private static final int WITH_STORAGE = WITH_COLUMN_INDEXES + 1;
     /** The version that also has {@code retiredIndexes}, since format 5. */
     private static final int WITH_RETIRED_INDEXES = WITH_STORAGE + 1;
+    /** The version that also has the size limit of inline files, since format 6. */
+    private static final int WITH_INLINE_BYTES = WITH_RETIRED_INDEXES + 1;
 
     /** What becomes of an index; the order is that of the stored numbers. */
     public enum IndexState {
@@ -140,6 +142,9 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
 
     /** The oldest one that can say all of this. */
     private int version() {
+        if (storage.inlineBytes() != 0) {
+            return WITH_INLINE_BYTES;
+        }
         if (retiredIndexes != 0) {
             return WITH_RETIRED_INDEXES;
         }
@@ -195,12 +200,15 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         if (version >= WITH_RETIRED_INDEXES) {
             out.varint(retiredIndexes);
         }
+        if (version >= WITH_INLINE_BYTES) {
+            out.varint(storage.inlineBytes());
+        }
         return out.toBytes();
     }
 
     public static MountRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.MOUNT, WITH_RETIRED_INDEXES);
+        int version = ValueHeader.read(in, RowKind.MOUNT, WITH_INLINE_BYTES);
         Mount.State state = in.u8() == 0 ? Mount.State.ACTIVE : Mount.State.RETIRED;
         MountRecord record = new MountRecord(state, in.varint(Integer.MAX_VALUE), in.varint(), in.varint(),
                 in.varint(Integer.MAX_VALUE), version >= WITH_SESSIONS && in.u8() == 1)
@@ -216,7 +224,10 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         if (version >= WITH_RETIRED_INDEXES) {
             record = record.withRetiredIndexes(in.varint());
         }
-        ValueHeader.end(in, version, version < ValueHeader.FIRST_INCOMPATIBLE ? WITH_SESSIONS : WITH_RETIRED_INDEXES);
+        if (version >= WITH_INLINE_BYTES) {
+            record = record.withStorage(record.storage.withInlineBytes(in.varint(Integer.MAX_VALUE)));
+        }
+        ValueHeader.end(in, version, version < ValueHeader.FIRST_INCOMPATIBLE ? WITH_SESSIONS : WITH_INLINE_BYTES);
         return record;
     }
 

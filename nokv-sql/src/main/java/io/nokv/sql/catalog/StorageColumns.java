@@ -12,6 +12,7 @@ final class StorageColumns {
     /** JSON escapes a quote or a backslash with a second character. */
     private static final int PREFIXES_LENGTH = MountStorage.MAX_PREFIXES * (2 * MountStorage.MAX_URL_BYTES + 4);
 
+    static final String INLINE_BYTES = "inline_bytes";
     static final List<TableColumn> ALL = List.of(
             TableColumn.text("mount", EntryColumns.MOUNT_LENGTH, "Mount name", (_, s) -> ((Mount) s).name()),
             setting("blob_store", MountStorage.MAX_URL_BYTES, "Directory or S3 URL of the blobs",
@@ -20,7 +21,9 @@ final class StorageColumns {
                     StorageColumns::prefixes),
             setting("s3_endpoint", MountStorage.MAX_URL_BYTES, "URL of an S3 service other than AWS",
                     MountStorage::s3Endpoint),
-            setting("s3_region", MountStorage.MAX_URL_BYTES, "S3 region", MountStorage::s3Region));
+            setting("s3_region", MountStorage.MAX_URL_BYTES, "S3 region", MountStorage::s3Region),
+            TableColumn.bigint(INLINE_BYTES, "Size up to which gateways store a new file in the database",
+                    (_, s) -> (long) ((Mount) s).storage().inlineBytes()).asSystem());
     static final List<String> NAMES = ALL.stream().map(TableColumn::name).toList();
 
     private StorageColumns() {}

@@ -86,9 +86,13 @@ public enum TableFunction {
     MOUNT_STORAGE("MOUNT_STORAGE([mount])", "Returns the blob store and the location prefixes of a mount", false,
             List.of(Parameter.text("mount")), List.of(List.of("mount")), List.of("mount"), StorageColumns.ALL),
     /** Source rows: {@link Mount}. */
-    SET_MOUNT_STORAGE("SET_MOUNT_STORAGE(mount [, blob_store] [, location_prefixes] [, s3_endpoint] [, s3_region])",
+    SET_MOUNT_STORAGE(
+            "SET_MOUNT_STORAGE(mount [, blob_store] [, location_prefixes] [, s3_endpoint] [, s3_region] [, inline_bytes])",
             "Sets the blob store and the location prefixes of a mount", true,
-            StorageColumns.NAMES.stream().map(Parameter::text).toList(), List.of(StorageColumns.NAMES),
+            StorageColumns.NAMES.stream().map(
+                    name -> name.equals(StorageColumns.INLINE_BYTES) ? Parameter.number(name) : Parameter.text(name))
+                    .toList(),
+            List.of(StorageColumns.NAMES),
             StorageColumns.NAMES.subList(1, StorageColumns.NAMES.size()), StorageColumns.ALL),
     /** Source rows: {@link TableUsageRow}. */
     TABLE_USAGE("TABLE_USAGE([mount])", "Returns the bytes of a mount's permanent tables and their limit", false,

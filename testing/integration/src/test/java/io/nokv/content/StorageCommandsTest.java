@@ -90,6 +90,16 @@ class StorageCommandsTest {
                     row(sql, "SELECT s.* FROM mounts m, LATERAL MOUNT_STORAGE(m.mount) s"));
             assertEquals(store + "|[\"s3://e/\"]||r", row(sql,
                     "SELECT * FROM SET_MOUNT_STORAGE('default', location_prefixes => '[\"s3://e/\"]', s3_region => 'r')"));
+            nokv("mount", "set-storage", MOUNT, "--inline-bytes", "100").expect(0);
+            assertEquals("100|r||default", row(sql,
+                    "SELECT mount, inline_bytes, s3_region, s3_endpoint, mount FROM SET_MOUNT_STORAGE('default', s3_region => 'r')"));
+            assertEquals("4096|r||default", row(sql,
+                    "SELECT mount, inline_bytes, s3_region, s3_endpoint, mount FROM SET_MOUNT_STORAGE('default', inline_bytes => 4096)"));
+            for (long bytes : new long[]{-1, 4097, 1L << 32}) {
+                assertEquals("22023", assertThrows(SQLException.class,
+                        () -> row(sql, "SELECT * FROM SET_MOUNT_STORAGE('default', inline_bytes => " + bytes + ")"))
+                        .getSQLState());
+            }
             for (String prefixes : List.of("s3://e/", "[1]", "{}", "[] []", "[\"relative\"]")) {
                 assertEquals("22023", assertThrows(SQLException.class,
                         () -> row(sql,
@@ -135,7 +145,7 @@ class StorageCommandsTest {
                     found);
         }
         assertTrue(CapturedRun.of("mount", "storage", MOUNT, "--data", data.toString()).expect(0).out()
-                .matches("(?s).*location_prefix +s3://e/\ns3_region +r\n"));
+                .matches("(?s).*location_prefix +s3://e/\ns3_region +r\ninline_bytes +4096\n"));
         assertTrue(
                 CapturedRun.of("mount", "set-storage", MOUNT, "--blob-store", store + "-2", "--data", data.toString())
                         .expect(0).err().contains("files whose bytes are only in " + store + " cannot be read"));

@@ -10,11 +10,13 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.ServedSnapshot;
 import io.nokv.server.cli.support.ClientArguments;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
+import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.cli.support.Millis;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.S3Options;
@@ -30,13 +32,14 @@ import picocli.CommandLine.Option;
 abstract class GatewayCommand implements Callable<Integer> {
     /** The connections of a running gateway. */
     record Backend(NamespaceClientOptions options, NamespaceClient server, RetryPolicy retries, String mount,
-            MountContents contents) {
+            MountContents contents, GatewayMetrics metrics) {
         ServedSnapshot snapshot(String path, String name) {
             return ServedSnapshot.resolve(server, mount, EntryPath.of(NamespacePath.bytes(path)), name);
         }
     }
 
     private final Terminal terminal;
+    private @Nullable MetricsEndpoint metrics;
 
     @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to serve. Default: default.")
     private String mount = "default";
@@ -46,6 +49,9 @@ abstract class GatewayCommand implements Callable<Integer> {
 
     @Option(names = "--no-collect", description = "Leaves the deletion of released blobs to nokv blobs collect.")
     private boolean noCollect;
+
+    @Option(names = "--metrics", paramLabel = "HOST:PORT", description = "Serves Prometheus metrics at /metrics on this address, without TLS or a password.")
+    private @Nullable String metricsAddress;
 
     @Mixin
     private ClientArguments client = new ClientArguments();
@@ -86,7 +92,8 @@ abstract class GatewayCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage());
         }
         NamespaceClientOptions options = client.connect(Duration.ofMillis(timeoutMillis));
-        try (NamespaceClient connection = NamespaceClient.connect(options)) {
+        metrics = metricsAddress == null ? null : new MetricsEndpoint(HostPort.parse(metricsAddress));
+        try (MetricsEndpoint endpoint = metrics; NamespaceClient connection = NamespaceClient.connect(options)) {
             RetryPolicy retries = RetryPolicy.persistent(options.deadline());
             NamespaceClient server = connection.withRetries(retries);
             MountStorage storage = server.mount(mount).storage();
@@ -99,7 +106,8 @@ abstract class GatewayCommand implements Callable<Integer> {
                 if (writes() && !noCollect && !storage.blobStore().isEmpty() && mayCollect(server)) {
                     contents.startCollecting();
                 }
-                serve(new Backend(options, server, retries, mount, contents));
+                serve(new Backend(options, server, retries, mount, contents,
+                        endpoint == null ? GatewayMetrics.NONE : endpoint));
             }
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.FAILED, e.getMessage());
@@ -123,7 +131,10 @@ abstract class GatewayCommand implements Callable<Integer> {
     }
 
     /** Reports that the gateway is ready. {@code stop} runs when the process receives SIGINT or SIGTERM. */
-    final void ready(String line, Runnable stop) {
+    final void ready(String line, Runnable stop) throws IOException {
+        if (metrics != null) {
+            metrics.start();
+        }
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("nokv-shutdown").unstarted(stop));
         terminal.out().println(line);
         terminal.out().flush();

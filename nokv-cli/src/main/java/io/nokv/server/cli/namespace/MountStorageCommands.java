@@ -25,6 +25,7 @@ final class MountStorageCommands {
         storage.locationPrefixes().forEach(prefix -> table.row("location_prefix", prefix));
         addIfSet(table, "s3_endpoint", storage.s3Endpoint());
         addIfSet(table, "s3_region", storage.s3Region());
+        addIfSet(table, "inline_bytes", storage.inlineBytes() == 0 ? "" : Integer.toString(storage.inlineBytes()));
         return table;
     }
 
@@ -69,6 +70,9 @@ final class MountStorageCommands {
         @Option(names = "--region", paramLabel = "REGION", description = "The S3 region.")
         private @Nullable String region;
 
+        @Option(names = "--inline-bytes", paramLabel = "N", description = "Gateways store a new file of up to N bytes in the database. At most 4096; 0 turns it off.")
+        private @Nullable Integer inlineBytes;
+
         private final Terminal terminal;
 
         Change(Terminal terminal) {
@@ -78,9 +82,9 @@ final class MountStorageCommands {
 
         @Override
         protected Table ask(Namespace namespace) {
-            if (blobStore == null && prefixes == null && endpoint == null && region == null) {
+            if (blobStore == null && prefixes == null && endpoint == null && region == null && inlineBytes == null) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "nothing to set; pass --blob-store, --location-prefix, --endpoint or --region");
+                        "nothing to set; pass --blob-store, --location-prefix, --endpoint, --region or --inline-bytes");
             }
             MountStorage old = namespace.mount(name).storage();
             MountStorage now = namespace.contents().setStorage(name, new MountStorage(
@@ -89,7 +93,8 @@ final class MountStorageCommands {
                             ? old.locationPrefixes()
                             : prefixes.stream().filter(url -> !url.isEmpty()).toList(),
                     Objects.requireNonNullElse(endpoint, old.s3Endpoint()),
-                    Objects.requireNonNullElse(region, old.s3Region()))).storage();
+                    Objects.requireNonNullElse(region, old.s3Region()),
+                    Objects.requireNonNullElse(inlineBytes, old.inlineBytes()))).storage();
             if (!old.blobStore().isEmpty() && !old.blobStore().equals(now.blobStore())) {
                 terminal.err().println("warning: no blobs were moved; files whose bytes are only in "
                         + ControlCharacters.escape(old.blobStore())

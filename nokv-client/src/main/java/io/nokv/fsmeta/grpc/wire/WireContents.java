@@ -159,12 +159,12 @@ public final class WireContents {
     public static io.nokv.proto.fsmeta.v1.MountStorage storage(MountStorage storage) {
         return io.nokv.proto.fsmeta.v1.MountStorage.newBuilder().setBlobStore(storage.blobStore())
                 .addAllLocationPrefixes(storage.locationPrefixes()).setS3Endpoint(storage.s3Endpoint())
-                .setS3Region(storage.s3Region()).build();
+                .setS3Region(storage.s3Region()).setInlineBytes(storage.inlineBytes()).build();
     }
 
     public static MountStorage storage(io.nokv.proto.fsmeta.v1.MountStorage message) {
         return new MountStorage(message.getBlobStore(), message.getLocationPrefixesList(), message.getS3Endpoint(),
-                message.getS3Region());
+                message.getS3Region(), message.getInlineBytes());
     }
 
     public static GetBlobStatesResponse.State state(BlobState state) {

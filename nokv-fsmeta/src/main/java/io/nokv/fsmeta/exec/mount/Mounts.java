@@ -294,6 +294,9 @@ public final class Mounts {
 
     public Mount setStorage(String name, MountStorage storage) {
         storage.validate();
+        if (storage.inlineBytes() != 0) {
+            runner.requireFormat(6, "the size limit of inline files");
+        }
         if (!storage.equals(MountStorage.NONE)) {
             runner.requireFormat(4, "the storage settings of a mount");
         }

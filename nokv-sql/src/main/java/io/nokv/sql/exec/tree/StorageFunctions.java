@@ -24,7 +24,7 @@ final class StorageFunctions {
         return x.namespace().mount(Objects.requireNonNullElse((String) arguments[0], x.mount()));
     }
 
-    /** @param arguments (mount, blob_store, location_prefixes, s3_endpoint, s3_region); NULL keeps a setting */
+    /** @param arguments (mount, blob_store, location_prefixes, s3_endpoint, s3_region, inline_bytes); NULL keeps a setting */
     static Mount set(Execution x, Object[] arguments) {
         if (arguments[0] == null) {
             throw SqlState.NULL_NOT_ALLOWED.failure("the mount argument of SET_MOUNT_STORAGE must not be NULL");
@@ -35,7 +35,10 @@ final class StorageFunctions {
                 new MountStorage(Objects.requireNonNullElse((String) arguments[1], old.blobStore()),
                         arguments[2] == null ? old.locationPrefixes() : prefixes((String) arguments[2]),
                         Objects.requireNonNullElse((String) arguments[3], old.s3Endpoint()),
-                        Objects.requireNonNullElse((String) arguments[4], old.s3Region())));
+                        Objects.requireNonNullElse((String) arguments[4], old.s3Region()),
+                        arguments[5] == null
+                                ? old.inlineBytes()
+                                : Math.clamp(((Number) arguments[5]).longValue(), -1, Integer.MAX_VALUE)));
     }
 
     private static List<String> prefixes(String text) {

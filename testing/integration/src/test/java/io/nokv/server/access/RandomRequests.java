@@ -98,7 +98,7 @@ final class RandomRequests {
             entry("truncate", Arguments::small), entry("location", Arguments::value), entry("data", Arguments::value),
             entry("checksum_offset", _ -> 0), entry("version_id", _ -> ""), entry("etag", _ -> ""),
             entry("blob_store", _ -> "/blobs"), entry("location_prefixes", _ -> "s3://bucket/"),
-            entry("s3_endpoint", _ -> ""), entry("s3_region", _ -> ""),
+            entry("s3_endpoint", _ -> ""), entry("s3_region", _ -> ""), entry("inline_bytes", _ -> 0),
             entry("checksum", Arguments::value), entry("next", _ -> 0),
             entry("end_id", Arguments::small), entry("space", Arguments::small), entry("spaces", Arguments::small),
             entry("KeyValue.key", Arguments::value), entry("definition", Arguments::value),
