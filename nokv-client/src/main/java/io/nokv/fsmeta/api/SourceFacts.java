@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param inode the file's number in the source, or 0 if unknown
  * @param birthNs the time at which the source created the file, or 0 if unknown
  * @param isMountPoint whether a file system is mounted on the directory in the source
+ * @param ctimeNs the file's ctime in the source, which no label changes; 0 if unknown
+ * @param scanState whether the entries of a directory were read
+ * @param handle a hash of a directory's file handle, or 0 if unknown
+ * @param isMapped whether the mount's identity map leads from the source's inode to this entry
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
-        boolean isMountPoint) {
+        boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
@@ -35,8 +39,24 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     private static final int GROUP_IS_OWNER = 16;
     private static final int INODE = 32;
     private static final int BIRTH = 64;
-    /** It has no payload, so a client of release 0.5.0 can read a packed listing that has it. */
     private static final int MOUNT_POINT = 128;
+    /** Marks a prefix with the fields of format 6. The bits below belong to its first byte. */
+    private static final int EXTENSION = BLOCKS | BYTES;
+    private static final int CTIME = 4;
+    private static final int HANDLE = 8;
+    private static final int MAPPED = 16;
+    private static final int IS_UNREAD = 32;
+    private static final int IS_EXCLUDED = 64;
+
+    /** The outcome of the last attempt to read the entries of a directory. */
+    public enum ScanState {
+        /** No failure is known. Every file has this state. */
+        READ,
+        /** The directory is unreadable, hung or unmounted, so the entries below it may be stale or missing. */
+        UNREAD,
+        /** An option of the import leaves the entries below the directory out. */
+        EXCLUDED
+    }
 
     /** @throws NamespaceException INVALID_ARGUMENT if a value is out of range */
     public SourceFacts {
@@ -50,9 +70,33 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         }
     }
 
-    /** Creates the facts of a file that is no mount point. */
+    /** Creates facts without the fields of data format 6. */
     public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs) {
-        this(allocatedBytes, ownerName, groupName, inode, birthNs, false);
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, false, 0, ScanState.READ, 0, false);
+    }
+
+    /** Returns the facts that data format 5 and the clients of release 0.5.0 can read. */
+    public SourceFacts inFormat5() {
+        return hasExtension() || isMountPoint
+                ? new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs)
+                : this;
+    }
+
+    public SourceFacts withScanState(ScanState state) {
+        return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
+                handle, isMapped);
+    }
+
+    /** Returns the facts for a copy of the entry, which the identity map must not lead to. */
+    public SourceFacts unmapped() {
+        return isMapped
+                ? new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
+                        scanState, handle, false)
+                : this;
+    }
+
+    private boolean hasExtension() {
+        return ctimeNs != 0 || scanState != ScanState.READ || handle != 0 || isMapped;
     }
 
     public static boolean isValidName(String name) {
@@ -62,7 +106,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     public boolean isEmpty() {
         return allocatedBytes == UNKNOWN && inode == 0 && birthNs == 0 && ownerName.isEmpty() && groupName.isEmpty()
-                && !isMountPoint;
+                && !isMountPoint && !hasExtension();
     }
 
     /** Returns the allocated bytes as totals count them, which is 0 if they are unknown. */
@@ -80,7 +124,8 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return isEmpty() || !(sizeChanges || uidChanges || gidChanges)
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
-                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint);
+                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle,
+                        isMapped);
     }
 
     /**
@@ -89,6 +134,17 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
      * @param baseNs a time near the birth time, which the reader has too
      */
     public void write(ByteWriter out, long baseNs) {
+        if (hasExtension()) {
+            out.u8(EXTENSION | (ctimeNs == 0 ? 0 : CTIME) | (handle == 0 ? 0 : HANDLE) | (isMapped ? MAPPED : 0)
+                    | (scanState == ScanState.UNREAD ? IS_UNREAD : 0)
+                    | (scanState == ScanState.EXCLUDED ? IS_EXCLUDED : 0));
+            if (ctimeNs != 0) {
+                out.signedVarint(ctimeNs - baseNs);
+            }
+            if (handle != 0) {
+                out.u64(handle);
+            }
+        }
         int present = (allocatedBytes == UNKNOWN ? 0 : allocatedBytes % BLOCK_BYTES == 0 ? BLOCKS : BYTES)
                 | (ownerName.isEmpty() ? 0 : OWNER)
                 | (groupName.isEmpty() ? 0 : groupName.equals(ownerName) ? GROUP_IS_OWNER : GROUP)
@@ -113,7 +169,14 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     /** Reads the result of {@link #write}. */
     public static SourceFacts read(ByteReader in, long baseNs) {
-        int present = in.u8();
+        int first = in.u8();
+        int extension = (first & EXTENSION) == EXTENSION ? first : 0;
+        long ctimeNs = (extension & CTIME) == 0 ? 0 : baseNs + in.signedVarint();
+        long handle = (extension & HANDLE) == 0 ? 0 : in.u64();
+        ScanState state = (extension & IS_UNREAD) != 0
+                ? ScanState.UNREAD
+                : (extension & IS_EXCLUDED) != 0 ? ScanState.EXCLUDED : ScanState.READ;
+        int present = extension == 0 ? first : in.u8();
         long allocated = (present & BLOCKS) != 0
                 ? in.varint() * BLOCK_BYTES
                 : (present & BYTES) != 0 ? in.varint() : UNKNOWN;
@@ -122,7 +185,8 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         long inode = (present & INODE) == 0 ? 0 : in.varint();
         long birthNs = (present & BIRTH) == 0 ? 0 : baseNs + in.signedVarint();
         try {
-            return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0);
+            return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0, ctimeNs,
+                    state, handle, (extension & MAPPED) != 0);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }

@@ -336,7 +336,8 @@ public abstract class ClientCases {
     void factsAndRefreshesCrossTheNetwork() {
         NamespaceClient client = client(true);
         long directory = mkdir(ROOT, "d");
-        SourceFacts sparse = new SourceFacts(0, "zoë", "staff", -7, 12);
+        SourceFacts sparse = new SourceFacts(0, "zoë", "staff", -7, 12, true, 13, SourceFacts.ScanState.UNREAD, -9,
+                true);
         SourceFacts odd = new SourceFacts(1_001, "root", "root", 0, 0);
         List<MutationResult> made = client.transact(List.of(
                 new Mutation.Create(mount, directory, FileName.of("a"), NewInode.file(0)),

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
@@ -96,6 +97,9 @@ final class DirectorySource implements TreeSource {
         }
         if (entry.isDirectory()) {
             entry.isPartial = !found.isEntered();
+            entry.scanState = found.isEntered()
+                    ? SourceFacts.ScanState.READ
+                    : found.failure() == null ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.UNREAD;
             tally.at(entries.localPath(entry.path));
         } else if (found.status().linkCount() > 1) {
             entry.linkTo = firstName(entry.path, found.status());

@@ -46,6 +46,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         entry.set(EntryField.LINK_COUNT, status.linkCount());
         entry.set(EntryField.SOURCE_INODE, status.inode());
         entry.set(EntryField.SOURCE_BIRTH, status.birthNs());
+        entry.set(EntryField.SOURCE_CTIME, status.ctimeNs());
         if (status.allocatedBytes() >= 0 && status.allocatedBytes() <= SourceFacts.MAX_ALLOCATED_BYTES) {
             entry.set(EntryField.ALLOCATED_BYTES, status.allocatedBytes());
         }

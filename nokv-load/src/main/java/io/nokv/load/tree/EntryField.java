@@ -26,5 +26,10 @@ public enum EntryField {
     /** 1 if a file system is mounted on the directory, and 0 if none is. */
     MOUNT_POINT,
     /** 1 if the file has an access ACL whose entries the source does not give. */
-    UNKNOWN_ACL
+    UNKNOWN_ACL,
+    SOURCE_CTIME,
+    /** The hash of a directory's file handle. */
+    SOURCE_HANDLE,
+    /** 1 if the entry belongs in the identity map. */
+    MAPPED
 }

@@ -25,6 +25,8 @@ public final class LoadCounters {
     public final LongAdder unrefreshed = new LongAdder();
     /** Whether the database has rejected a refresh as unknown. No further one is sent until this is reset. */
     public volatile boolean refreshesUnsupported;
+    /** Whether the database has dropped the facts of format 6. They cause no further refresh until this is reset. */
+    public volatile boolean isBeforeFormat6;
     public final LongAdder transactions = new LongAdder();
 
     private final List<String> deletions = new ArrayList<>();

@@ -47,6 +47,8 @@ public final class PathEntry {
     public boolean hasOnlyAcl;
     /** Whether the source omits entries of this directory, so that the writer deletes none of its stored entries. */
     public boolean isPartial;
+    /** Null keeps the stored state of a directory. */
+    public SourceFacts.@Nullable ScanState scanState;
     /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
     public @Nullable Content content;
     /** The path of an earlier entry of which this one is a hard link, or null. */
@@ -93,6 +95,10 @@ public final class PathEntry {
         groupName = facts.groupName();
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             set(EntryField.ALLOCATED_BYTES, facts.allocatedBytes());
+        }
+        scanState = facts.scanState();
+        if (facts.ctimeNs() != 0) {
+            set(EntryField.SOURCE_CTIME, facts.ctimeNs());
         }
         if (facts.isMountPoint()) {
             set(EntryField.MOUNT_POINT, 1);
@@ -142,7 +148,12 @@ public final class PathEntry {
                 ownerName.isEmpty() ? old.ownerName() : ownerName, groupName.isEmpty() ? old.groupName() : groupName,
                 get(EntryField.SOURCE_INODE, old.inode()),
                 get(EntryField.SOURCE_BIRTH, has(EntryField.SOURCE_INODE) ? 0 : old.birthNs()),
-                get(EntryField.MOUNT_POINT, old.isMountPoint() ? 1 : 0) != 0);
+                get(EntryField.MOUNT_POINT, old.isMountPoint() ? 1 : 0) != 0,
+                get(EntryField.SOURCE_CTIME, old.ctimeNs()),
+                scanState == null ? old.scanState() : scanState,
+                get(EntryField.SOURCE_HANDLE,
+                        get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
+                has(EntryField.MAPPED) || old.isMapped());
     }
 
     /** Returns whether the entry gives all of these facts. */
@@ -151,6 +162,10 @@ public final class PathEntry {
                 && get(EntryField.SOURCE_INODE, 0) == facts.inode()
                 && get(EntryField.SOURCE_BIRTH, 0) == facts.birthNs()
                 && (get(EntryField.MOUNT_POINT, 0) != 0) == facts.isMountPoint()
+                && get(EntryField.SOURCE_CTIME, 0) == facts.ctimeNs()
+                && (scanState == null || scanState == facts.scanState())
+                && get(EntryField.SOURCE_HANDLE, facts.handle()) == facts.handle()
+                && (facts.isMapped() || !has(EntryField.MAPPED))
                 && ownerName.equals(facts.ownerName())
                 && groupName.equals(facts.groupName());
     }
@@ -248,7 +263,8 @@ public final class PathEntry {
         for (EntryField field : NUMBERS) {
             if (other.has(field) && !has(field)) {
                 set(field, other.get(field, 0));
-            } else if (other.has(field) && field != ATIME && field != CTIME && field != EntryField.ALLOCATED_BYTES) {
+            } else if (other.has(field) && field != ATIME && field != CTIME && field != EntryField.SOURCE_CTIME
+                    && field != EntryField.ALLOCATED_BYTES) {
                 agrees &= get(field, 0) == other.get(field, 0);
             }
         }

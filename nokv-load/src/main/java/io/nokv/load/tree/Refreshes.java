@@ -2,6 +2,7 @@ package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
@@ -32,7 +33,7 @@ final class Refreshes {
             return;
         }
         SourceFacts facts = entry.factsOver(stored);
-        boolean hasNewFacts = !facts.equals(stored.facts());
+        boolean hasNewFacts = !(context.counters().isBeforeFormat6 ? facts.inFormat5() : facts).equals(stored.facts());
         if (isStale || hasNewFacts) {
             steps.add(Mutation.SetAttr.refresh(context.mount(), stored.inode(),
                     entry.has(EntryField.ATIME) ? atimeNs : null, hasNewFacts ? facts : null));
@@ -52,7 +53,11 @@ final class Refreshes {
             return;
         }
         try {
-            context.transact(batch);
+            List<MutationResult> results = context.transact(batch);
+            if (!results.isEmpty() && batch.getFirst() instanceof Mutation.SetAttr first && first.facts() != null
+                    && first.facts().ctimeNs() != 0 && results.getFirst().entry().attributes().facts().ctimeNs() == 0) {
+                context.counters().isBeforeFormat6 = true;
+            }
         } catch (NamespaceException e) {
             switch (e.reason()) {
                 // An earlier release, or a cluster that is being upgraded.

@@ -26,6 +26,13 @@ public final class PackedEntries {
     private final ByteWriter facts = new ByteWriter(0);
     /** The length of the facts up to the last accepted entry that has any. */
     private int factsLength;
+    private boolean hasAllFacts = true;
+
+    /** Declares whether the client can decode the facts of format 6. */
+    public PackedEntries withAllFacts(boolean accepted) {
+        hasAllFacts = accepted;
+        return this;
+    }
 
     /** Appends an entry. Returns false if it is not the first and would exceed {@code maxBytes}; the page then ends before it. */
     public boolean add(Entry entry, int maxBytes) {
@@ -43,7 +50,7 @@ public final class PackedEntries {
         } else {
             out.varint(target.length + 1L).raw(target);
         }
-        a.facts().write(facts, a.mtimeNs());
+        (hasAllFacts ? a.facts() : a.facts().inFormat5()).write(facts, a.mtimeNs());
         int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
         if (length > 0 && out.size() + neededFacts > maxBytes) {
             return false;

@@ -109,7 +109,9 @@ public final class WireValues {
     static SourceFactsInfo facts(SourceFacts facts) {
         SourceFactsInfo.Builder out = SourceFactsInfo.newBuilder().setOwnerName(facts.ownerName())
                 .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs())
-                .setMountPoint(facts.isMountPoint());
+                .setMountPoint(facts.isMountPoint()).setCtimeNs(facts.ctimeNs()).setHandle(facts.handle())
+                .setMapped(facts.isMapped()).setUnread(facts.scanState() == SourceFacts.ScanState.UNREAD)
+                .setExcluded(facts.scanState() == SourceFacts.ScanState.EXCLUDED);
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             out.setAllocatedBytes(facts.allocatedBytes());
         }
@@ -118,7 +120,12 @@ public final class WireValues {
 
     static SourceFacts facts(SourceFactsInfo info) {
         return new SourceFacts(info.hasAllocatedBytes() ? info.getAllocatedBytes() : SourceFacts.UNKNOWN,
-                info.getOwnerName(), info.getGroupName(), info.getInode(), info.getBirthNs(), info.getMountPoint());
+                info.getOwnerName(), info.getGroupName(), info.getInode(), info.getBirthNs(), info.getMountPoint(),
+                info.getCtimeNs(),
+                info.getUnread()
+                        ? SourceFacts.ScanState.UNREAD
+                        : info.getExcluded() ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.READ,
+                info.getHandle(), info.getMapped());
     }
 
     public static EntryInfo entry(Entry e) {

@@ -216,11 +216,10 @@ public final class MountChanges {
 
     /** Returns those of the facts that every node can read. */
     SourceFacts storable(SourceFacts facts) {
-        if (facts.isMountPoint() && changes.shared.runner.pendingUpgrade(6) != null) {
-            return storable(new SourceFacts(facts.allocatedBytes(), facts.ownerName(), facts.groupName(), facts.inode(),
-                    facts.birthNs()));
+        if (facts.isEmpty() || changes.shared.runner.pendingUpgrade(6) == null) {
+            return facts;
         }
-        return facts.isEmpty() || changes.shared.runner.pendingUpgrade(5) == null ? facts : SourceFacts.NONE;
+        return changes.shared.runner.pendingUpgrade(5) == null ? facts.inFormat5() : SourceFacts.NONE;
     }
 
     /** The present for a time that was {@code before}. */

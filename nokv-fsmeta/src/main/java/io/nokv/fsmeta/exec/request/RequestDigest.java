@@ -76,7 +76,8 @@ final class RequestDigest {
                 }
                 s.options().stream().sorted().forEach(option -> out.u8(option.ordinal()));
                 if (s.facts() != null) {
-                    s.facts().write(out.u8('F'), 0);
+                    // A retry may reach a node of release 0.5.0, which must compute the same digest.
+                    s.facts().inFormat5().write(out.u8('F'), 0);
                 }
             }
             case Mutation.Link l -> name(out.u8('L').u64(l.inode()).u64(l.parent()), l.name());
@@ -145,7 +146,7 @@ final class RequestDigest {
             out.u8(1);
         }
         if (n.facts() != null && !n.facts().isEmpty()) {
-            n.facts().write(out.u8('F'), 0);
+            n.facts().inFormat5().write(out.u8('F'), 0);
         }
         if (n.number() != 0) {
             out.u8('N').u64(n.number());

@@ -409,7 +409,7 @@ public final class SubtreeClone {
     /** Returns a new inode with the attributes of {@code a}. */
     static NewInode copyOf(Attributes a, long nowNs) {
         return new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
-                new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts());
+                new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts().unmapped());
     }
 
     private long create(ChangeSet changes, long in, FileName as, Attributes a, boolean mayHaveXattrs) {
