@@ -19,11 +19,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Measures the reads of a training job and the workflow of a draft, each beside its peer. */
-@Command(name = "datasets", mixinStandardHelpOptions = true, sortOptions = false, description = "An epoch over a snapshot beside s3fs and rclone mount, a draft beside nokv load, and its merge beside a listing.")
+@Command(name = "datasets", mixinStandardHelpOptions = true, sortOptions = false, description = "An epoch over a snapshot beside s3fs and rclone mount, a draft beside nokv load, its merge beside a listing, and a push beside DVC and rclone.")
 public final class DatasetsBenchmark implements Callable<Integer> {
     /** The comparisons. */
     enum Row {
-        PYTHON, FUSE, DRAFT, MERGE
+        PYTHON, FUSE, DRAFT, MERGE, PUSH, BUCKET
     }
 
     private static final int MEDIAN_ROUNDS = 3;
@@ -55,6 +55,12 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     @Option(names = "--merges", description = "Rounds of changes. The medians of the first three and of the last three are reported (default: ${DEFAULT-VALUE}).")
     private int merges = 15;
 
+    @Option(names = "--push-files", description = "Small files of the pushed folder (default: ${DEFAULT-VALUE}).")
+    private int pushFiles = 50_000;
+
+    @Option(names = "--push-large-mib", description = "The total size of its eight large files (default: ${DEFAULT-VALUE}).")
+    private int pushLargeMebibytes = 1_024;
+
     @Option(names = "--source-tree", description = "Has the Python package, and the tools of build-tools/install-test-clients (default: that of the launcher).")
     private Path sourceTree = Path.of(System.getProperty("nokv.launcher", "nokv")).toAbsolutePath().resolveSibling("");
 
@@ -70,6 +76,10 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--changes and --merges must be positive, and --tree-files must be at least their product");
         }
+        if (pushFiles < PushedFolder.CHANGES || pushLargeMebibytes < 0) {
+            throw new IllegalArgumentException("--push-files must be at least " + PushedFolder.CHANGES
+                    + ", and --push-large-mib must not be negative");
+        }
         Path directory = Files.createTempDirectory("nokv-datasets");
         try (Scratch _ = new Scratch(directory)) {
             if (rows.contains(Row.PYTHON) || rows.contains(Row.FUSE)) {
@@ -77,6 +87,9 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             }
             if (rows.contains(Row.DRAFT) || rows.contains(Row.MERGE)) {
                 measureDraft(directory);
+            }
+            if (rows.contains(Row.PUSH) || rows.contains(Row.BUCKET)) {
+                measurePushes(directory);
             }
         }
         System.out.println("\n| Case | NoKV | Peer | Relative speed |\n|---|---|---|---|");
@@ -104,6 +117,16 @@ public final class DatasetsBenchmark implements Callable<Integer> {
                 Path rclone = tool("s3/bin/rclone");
                 add(epoch + " through FUSE, against `rclone mount`", epochs.nokvFuse(), epochs.rclone(rclone));
             }
+        }
+    }
+
+    private void measurePushes(Path directory) throws IOException, InterruptedException {
+        PushedFolder folder = new PushedFolder(directory, pushFiles, fileBytes, pushLargeMebibytes);
+        if (rows.contains(Row.PUSH)) {
+            folder.besideDvc(tool("dvc/bin/dvc"), this::add);
+        }
+        if (rows.contains(Row.BUCKET)) {
+            folder.besideRclone(tool("s3/bin/rclone"), tool("minio/bin/minio"), this::add);
         }
     }
 
@@ -157,7 +180,7 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     private Path tool(String name) throws IOException {
         Path file = sourceTree.resolve(".nokv-build").resolve(name);
         if (!Files.exists(file)) {
-            throw new IOException(file + " is missing; run build-tools/install-test-clients");
+            throw new IOException(file + " is missing; run build-tools/install-test-clients --dvc");
         }
         return file;
     }

@@ -14,13 +14,13 @@ import java.util.Map;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** A MinIO server on a free loopback port, with one bucket. */
-record MinioServer(ChildProcess process, URI endpoint, Path data) implements AutoCloseable {
-    static final String BUCKET = "benchmark";
+public record MinioServer(ChildProcess process, URI endpoint, Path data) implements AutoCloseable {
+    public static final String BUCKET = "benchmark";
     static final String REGION = "us-east-1";
     private static final String ACCESS_KEY = "benchmark";
     private static final String SECRET_KEY = "benchmark-secret";
 
-    static MinioServer start(Path program, Path directory) throws IOException {
+    public static MinioServer start(Path program, Path directory) throws IOException {
         URI endpoint;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             endpoint = URI.create("http://127.0.0.1:" + free.getLocalPort());
@@ -38,7 +38,7 @@ record MinioServer(ChildProcess process, URI endpoint, Path data) implements Aut
     }
 
     /** Returns the variables that give another process the credentials, and keep it from searching for others. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of("AWS_ACCESS_KEY_ID", ACCESS_KEY, "AWS_SECRET_ACCESS_KEY", SECRET_KEY, "AWS_REGION", REGION,
                 "AWS_EC2_METADATA_DISABLED", "true");
     }

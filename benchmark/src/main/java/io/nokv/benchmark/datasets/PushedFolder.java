@@ -1,0 +1,147 @@
+package io.nokv.benchmark.datasets;
+
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.spark.MinioServer;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** A folder that {@code nokv push} and its peers store. Each time includes the start of the command, and a {@code sync} after it. */
+final class PushedFolder {
+    static final int CHANGES = 100;
+    private static final int FILES_PER_DIRECTORY = 500;
+    private static final int LARGE_FILES = 8;
+
+    /** The receiver of one row of results. */
+    interface Results {
+        void add(String title, double nokvSeconds, double peerSeconds);
+    }
+
+    private final Path directory;
+    private final Path project;
+    private final Path folder;
+    private final int files;
+    private final int fileBytes;
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final Map<String, String> environment = new HashMap<>();
+
+    PushedFolder(Path directory, int files, int fileBytes, int largeMebibytes) throws IOException {
+        this.directory = directory;
+        this.project = directory.resolve("project");
+        this.folder = project.resolve("images");
+        this.files = files;
+        this.fileBytes = fileBytes;
+        for (int i = 0; i < files; i++) {
+            writeSmall(i);
+        }
+        for (int i = 0; i < LARGE_FILES; i++) {
+            write("large", i, Math.multiplyExact(largeMebibytes, (1 << 20) / LARGE_FILES));
+        }
+    }
+
+    private void writeSmall(int number) throws IOException {
+        write("class-" + number / FILES_PER_DIRECTORY, number, fileBytes);
+    }
+
+    private void write(String parent, int number, int size) throws IOException {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        Files.write(Files.createDirectories(folder.resolve(parent)).resolve(number + ".bin"), bytes);
+    }
+
+    /** Compares with DVC. Both systems store the bytes in a local directory. */
+    void besideDvc(Path program, Results results) throws IOException, InterruptedException {
+        String dvc = program.toString();
+        environment.put("DVC_NO_ANALYTICS", "1");
+        environment.put("DVC_SITE_CACHE_DIR", directory.resolve("dvc-site").toString());
+        Path clone = directory.resolve("clone");
+        for (Path each : List.of(project, clone)) {
+            Files.writeString(Files.createDirectories(each.resolve(".dvc")).resolve("config"), """
+                    [core]
+                    no_scm = true
+                    analytics = false
+                    check_update = false
+                    remote = store
+                    ['remote "store"']
+                    url = %s
+                    """.formatted(directory.resolve("dvc-store")));
+        }
+        results.add("A first push, against `dvc add` and `dvc push`", push("local", "v1"), dvcPush(dvc));
+        for (int i = 0; i < CHANGES; i++) {
+            writeSmall(files / CHANGES * i);
+        }
+        results.add("A push after " + CHANGES + " changes, against the same", push("local", "v2"), dvcPush(dvc));
+        Files.copy(project.resolve("images.dvc"), clone.resolve("images.dvc"));
+        Path pulled = directory.resolve("pulled");
+        results.add("A pull into an empty directory, against `dvc pull`",
+                nokv("local", "pull", "/images@v2", pulled.toString()),
+                timed(clone, List.of(dvc, "pull", "--quiet")));
+        for (Path copy : List.of(pulled, clone.resolve("images"))) {
+            run(directory, List.of("diff", "-rq", "-x", ".nokv", folder.toString(), copy.toString()));
+        }
+    }
+
+    private double dvcPush(String dvc) throws IOException, InterruptedException {
+        return timed(project, List.of(dvc, "add", "--quiet", "images"))
+                + timed(project, List.of(dvc, "push", "--quiet"));
+    }
+
+    /** Compares with rclone. Both send 16 files at once to one MinIO, with one request for each small file. */
+    void besideRclone(Path rclone, Path minioProgram, Results results) throws IOException, InterruptedException {
+        try (MinioServer minio = MinioServer.start(minioProgram, directory.resolve("minio"))) {
+            environment.putAll(minio.environment());
+            String endpoint = minio.endpoint().toString();
+            nokv("bucket", "mount", "set-storage", "default", "--blob-store", "s3://" + MinioServer.BUCKET + "/blobs",
+                    "--endpoint", endpoint);
+            results.add("A first push to a bucket, against `rclone copy`", push("bucket", "v1"),
+                    timed(project,
+                            List.of(rclone.toString(), "copy", "images", ":s3:" + MinioServer.BUCKET + "/copy",
+                                    "--config", "/dev/null",
+                                    "--s3-provider", "Minio", "--s3-endpoint", endpoint, "--s3-env-auth",
+                                    "--s3-no-check-bucket", "--s3-no-head", "--transfers", "16")));
+        }
+    }
+
+    /** Keeps the base outside the folder, where the peers would copy it. */
+    private double push(String database, String label) throws IOException, InterruptedException {
+        return nokv(database, "push", folder.toString(), "/images", "--label", label, "--state", "state");
+    }
+
+    private double nokv(String database, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.addFirst(NokvProgram.ownLauncher());
+        return timed(Files.createDirectories(directory.resolve(database)), command);
+    }
+
+    private double timed(Path in, List<String> command) throws IOException, InterruptedException {
+        List<String> sync = List.of("sync", "--file-system", directory.toString());
+        run(in, sync);
+        long start = System.nanoTime();
+        run(in, command);
+        long ended = System.nanoTime();
+        run(in, sync);
+        long synced = System.nanoTime();
+        System.out.printf(Locale.ROOT, "%s %s: %.2f s, and %.2f s for sync%n",
+                Path.of(command.getFirst()).getFileName(), command.get(1),
+                (ended - start) / 1e9, (synced - ended) / 1e9);
+        return (synced - start) / 1e9;
+    }
+
+    private void run(Path in, List<String> command) throws IOException, InterruptedException {
+        Path log = directory.resolve("command.log");
+        ProcessBuilder builder = new ProcessBuilder(command).directory(in.toFile()).redirectErrorStream(true)
+                .redirectOutput(log.toFile()).redirectInput(new File("/dev/null"));
+        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        builder.environment().putAll(environment);
+        if (builder.start().waitFor() != 0) {
+            throw new IOException(String.join(" ", command) + " failed: " + Files.readString(log));
+        }
+    }
+}
