@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** One run of the SQL page: executes the statements of a text in one session and collects a bounded result. Used once, by one thread. */
 final class SqlScript {
     private static final int MAX_STATEMENTS = 100;
+    private static final int MAX_NOTICES = 5;
+    private static final int MAX_NOTICE_CHARACTERS = 2_000;
     private static final int MAX_ROWS = 10_000;
     private static final long MAX_CHARACTERS = 4_000_000;
     /** The cost of a cell in addition to its text, so that empty cells are bounded too. */
@@ -32,9 +34,10 @@ final class SqlScript {
      * @param rows the values in PostgreSQL's text form
      * @param truncated whether the statement has more rows
      * @param changed the number of changed rows; null for other statements than changes
+     * @param notices its first warnings and notices
      */
     record Result(String command, List<Heading> columns, List<List<@Nullable String>> rows, boolean truncated,
-            @Nullable Long changed, double seconds) {}
+            @Nullable Long changed, double seconds, List<String> notices) {}
 
     /**
      * The error that ended the run.
@@ -108,6 +111,12 @@ final class SqlScript {
 
     private Result execute(String sql, int id, boolean explain) {
         long start = System.nanoTime();
+        List<String> notices = new ArrayList<>();
+        session.sendNoticesTo(notice -> {
+            if (notices.size() < MAX_NOTICES) {
+                notices.add(notice.substring(0, Math.min(notice.length(), MAX_NOTICE_CHARACTERS)));
+            }
+        });
         // The statement is prepared by itself first, so that an error has its position in the user's text.
         PreparedSql statement = session.prepare(sql);
         String command = SqlLexer.firstWord(sql);
@@ -131,7 +140,8 @@ final class SqlScript {
                     && !statement.isAboutUsers();
             return new Result(command,
                     columns.stream().map(c -> new Heading(c.label(), c.type(), NUMBERS.contains(c.type()))).toList(),
-                    rows, truncated, isCounted ? result.updateCount() : null, (System.nanoTime() - start) / 1e9);
+                    rows, truncated, isCounted ? result.updateCount() : null, (System.nanoTime() - start) / 1e9,
+                    List.copyOf(notices));
         }
     }
 

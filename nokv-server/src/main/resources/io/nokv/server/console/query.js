@@ -96,11 +96,11 @@ export async function read(mount, signal, ...queries) {
   }
 }
 
-/** Runs one statement that changes something, and returns its rows. Fails if it matched no row. */
+/** Runs one statement that changes something, and returns its rows with the property `notices`. Fails if it matched no row. */
 export async function write(mount, statement) {
   const [result] = results(await new Run().start({ mount, mode: 'write' }, statement));
   if (result.changed === '0') {
     throw new Error('Nothing was changed, because the item no longer exists. Reload the page.');
   }
-  return rows(result);
+  return Object.assign(rows(result), { notices: result.notices });
 }

@@ -37,9 +37,10 @@ function merge(draft, version, changes, conflicts) {
         if (values.winner && JSON.stringify((await read(draft.mount, new AbortController().signal, conflictsQuery(draft, version)))[0]) !== JSON.stringify(conflicts)) {
           throw new Error('The conflicts have changed since this review, and nothing was merged. Reload the page to review them.');
         }
-        const [row] = await write(draft.mount, `SELECT changes, conflicts FROM MERGE_DRAFT(${pathOf(draft)}, ${integer(version)}`
+        const rows = await write(draft.mount, `SELECT changes, conflicts FROM MERGE_DRAFT(${pathOf(draft)}, ${integer(version)}`
           + `${values.winner ? `, winner => ${literal(values.winner)}` : ''})`);
-        return `Merged ${draft.path} with ${count(Number(row.changes), 'change', 'changes')} to ${draft.origin}.`;
+        return `Merged ${draft.path} with ${count(Number(rows[0].changes), 'change', 'changes')} to ${draft.origin}.`
+          + rows.notices.map((text) => ` Warning: ${text}.`).join('');
       },
     };
   });

@@ -2,7 +2,7 @@
 
 import { readCatalog, tableList } from './catalog.js';
 import { replaceRange, withCompletion } from './completion.js';
-import { dropDown } from './controls.js';
+import { dropDown, name } from './controls.js';
 import { ask, el, notice, to } from './page.js';
 import { Run } from './query.js';
 import { record, showHistory } from './recent.js';
@@ -55,6 +55,7 @@ export async function sql(page, query, signal) {
     const error = outcome.failure === null ? null : failure(outcome, text, start, mode === 'read');
     output.replaceChildren(...[error,
       outcome.rolled_back ? notice('warning', 'The transaction was not committed, so it was rolled back. Put BEGIN and COMMIT into the same run.') : null,
+      ...outcome.results.flatMap((one) => one.notices).map((text) => notice('warning', name(text))),
       ...outcome.results.map(result)].filter((part) => part));
     status.textContent = error === null ? `${count(outcome.results.length, 'statement', 'statements')} finished.` : '';
     // The selection decides what the next run executes, so the caret moves to the error only if nothing is selected.
