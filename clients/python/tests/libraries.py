@@ -71,6 +71,18 @@ class LibraryTest(MountCase):
         datasets.Dataset.from_list(list(rows)).save_to_disk(self.url("/saved"), storage_options=options)
         self.assertEqual(3999, datasets.load_from_disk(self.url("/saved"), storage_options=options)[-1]["n"])
 
+    def test_a_webdataset(self):
+        import io
+        import tarfile
+        import datasets
+        with self.fs.open(self.root + "/0.tar", "wb") as file, tarfile.open(fileobj=file, mode="w|") as archive:
+            member = tarfile.TarInfo("a.txt")
+            member.size = 3
+            archive.addfile(member, io.BytesIO(b"cat"))
+        rows = datasets.load_dataset("webdataset", data_files=self.url("/*.tar"), split="train", streaming=True,
+                                     storage_options=dict(OPTIONS))
+        self.assertEqual(["cat"], [row["txt"] for row in rows])
+
     def test_a_data_loader_with_workers(self):
         from torch.utils.data import DataLoader
         files = {f"{self.root}/{i}": os.urandom(2000 * i) for i in range(8)}

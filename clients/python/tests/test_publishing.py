@@ -31,3 +31,15 @@ class PublishingTest(MountCase):
     def test_the_block_size_of_streaming_loaders_is_accepted(self):
         with self.filesystem(block_size=0).open(self.root + "/ds/a") as file:
             self.assertEqual(b"a", file.read())
+
+    def test_a_recreated_draft_is_attached_again(self):
+        self.fs.rm(self.root + "/work", recursive=True)
+        self.fs.pipe_file(self.root + "/work/b", b"b")
+        self.assertRaisesRegex(nokv.NotFound, "attach_draft", self.client.merge, "/work")
+        self.assertEqual(["removed", "created"], [one.kind for one in self.client.attach_draft("/ds", "/work")])
+        self.assertEqual(2, len(list(self.client.draft_diff("/work"))))
+        before = self.client.snapshot("/ds").version
+        self.client.merge("/work")
+        self.assertEqual([self.root + "/ds/b"], self.fs.find(self.root + "/ds"))
+        self.client.rollback("/ds", before)
+        self.assertWarnsRegex(UserWarning, "earlier merge", self.client.merge, "/work")

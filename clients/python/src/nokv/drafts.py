@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import warnings
 from collections import deque
 from dataclasses import dataclass, field
 from typing import Iterator, Literal
@@ -26,10 +27,11 @@ class Draft:
     origin: int
     base_version: int
     created_ms: int
+    base_is_origin: bool = False
 
     @staticmethod
     def parse(found: pb.DraftDetails) -> Draft:
-        return Draft(found.inode, found.origin, found.base_version, found.created_at_ms)
+        return Draft(found.inode, found.origin, found.base_version, found.created_at_ms, found.base_is_origin)
 
 
 @dataclass(frozen=True)
@@ -79,6 +81,12 @@ class DraftCalls(TreeCalls):
             raise UnknownOutcome("UNKNOWN_OUTCOME", f"the creation of draft {destination!r} has ended without a result")
         return Draft.parse(last[0].draft)
 
+    def attach_draft(self, origin: PathLike, path: PathLike) -> Iterator[Difference]:
+        """Makes an existing directory a draft whose next merge makes `origin` equal to it. Returns what that merge would change."""
+        request = pb.AttachDraftRequest(mount=self.mount, origin=self._inode(origin), draft=self._inode(path))
+        draft = Draft.parse(self._call("AttachDraft", request, pb.DraftDetails, Repeat.NEVER))
+        return self._since_base(draft, draft.base_version)
+
     def drafts(self) -> list[Draft]:
         response = self._call("ListDrafts", pb.ListDraftsRequest(mount=self.mount), pb.ListDraftsResponse)
         return [Draft.parse(found) for found in response.drafts]
@@ -89,12 +97,15 @@ class DraftCalls(TreeCalls):
         for found in self.drafts():
             if found.inode == inode:
                 return found
-        raise NotFound("NOT_FOUND", f"{path!r} is not a draft")
+        raise NotFound("NOT_FOUND", f"{path!r} is not a draft; if a job has recreated the directory, use attach_draft")
 
     def draft_diff(self, path: PathLike, *, version: int = 0) -> Iterator[Difference]:
         """Yields the changes of a draft by path, from its base version to `version`."""
-        draft = self.draft(path)
-        return self.diff_trees(Path(start=draft.inode), before=draft.base_version, after=version)
+        return self._since_base(self.draft(path), version)
+
+    def _since_base(self, draft: Draft, version: int) -> Iterator[Difference]:
+        base = draft.origin if draft.base_is_origin else draft.inode
+        return self.diff_trees(Path(start=base), Path(start=draft.inode), before=draft.base_version, after=version)
 
     def draft_conflicts(self, path: PathLike, *, version: int = 0) -> list[PathConflict]:
         """Returns the conflicts that a merge would have now."""
@@ -125,6 +136,9 @@ class DraftCalls(TreeCalls):
                                                       f"{paths}; see the attribute conflicts, or choose a winner")
             error.conflicts = conflicts
             raise error
+        if result.undone_paths:
+            warnings.warn(f"the origin no longer has an earlier merge's result at paths such as {result.undone_paths[0]!r}, and this "
+                          "merge has published only the later changes; to publish the whole draft, use attach_draft", stacklevel=2)
         return Merged(result.changes, result.draft_version, result.commit_version, conflicts)
 
     def _merge(self, request: pb.MergeDraftRequest) -> tuple[pb.MergeDraftResponse, tuple[PathConflict, ...]]:

@@ -480,6 +480,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsResponse.FromString,
                 )
+        self.AttachDraft = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/AttachDraft',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.AttachDraftRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DraftDetails.FromString,
+                )
         self.DropDraft = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/DropDraft',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DropDraftRequest.SerializeToString,
@@ -1277,6 +1282,14 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def AttachDraft(self, request, context):
+        """Makes an existing directory a draft whose base is the origin's current tree.
+        Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def DropDraft(self, request, context):
         """Ends a draft and releases its base version. Errors: NOT_FOUND, MOUNT_NOT_FOUND.
         """
@@ -1877,6 +1890,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.ListDrafts,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsResponse.SerializeToString,
+            ),
+            'AttachDraft': grpc.unary_unary_rpc_method_handler(
+                    servicer.AttachDraft,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.AttachDraftRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DraftDetails.SerializeToString,
             ),
             'DropDraft': grpc.unary_unary_rpc_method_handler(
                     servicer.DropDraft,
@@ -3547,6 +3565,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListDrafts',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListDraftsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def AttachDraft(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/AttachDraft',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.AttachDraftRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.DraftDetails.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

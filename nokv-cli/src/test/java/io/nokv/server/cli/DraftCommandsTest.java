@@ -159,4 +159,72 @@ class DraftCommandsTest {
         assertEquals(List.of("/copy/a", "/new/a", "/work/a"),
                 sql("SELECT path FROM files WHERE name = 'a' ORDER BY 1"));
     }
+
+    private List<String> published() throws SQLException {
+        return sql("SELECT name FROM SUBTREE('/ds') ORDER BY 1");
+    }
+
+    @Test
+    void aRecreatedDraftIsAttachedOnlyOnRequestAndKeepsThePermissionsOfItsOrigin() throws SQLException {
+        sql("UPDATE files SET mode = 448 WHERE path = '/ds'", "SELECT * FROM CREATE_DRAFT('/ds', '/work')",
+                "DELETE FROM files WHERE path LIKE '/work/%'", "DELETE FROM files WHERE path = '/work'",
+                "INSERT INTO files (path) VALUES ('/work/c')");
+        assertTrue(run("draft merge /work").expect(1).err().contains("nokv draft attach"));
+        assertTrue(output("draft attach /ds /work").contains("REMOVED FILE a"));
+        // The preview has not shown this file, so the merge must not delete it.
+        sql("INSERT INTO files (path) VALUES ('/ds/later')");
+        assertTrue(run("draft merge /work").expect(1).err().contains("1 conflict"));
+        String previewed = sql("SELECT to_version FROM ATTACH_DRAFT('/ds', '/work') WHERE relative_path = 'later'")
+                .getFirst();
+        sql("INSERT INTO files (path) VALUES ('/work/d')");
+        assertEquals(List.of("a", "b", "later"), published());
+        output("draft merge /work --if-unchanged --label v2 --at " + previewed);
+        assertEquals(List.of("c"), published());
+        assertEquals(List.of("448"), sql("SELECT mode FROM files WHERE path = '/ds'"));
+        sql("INSERT INTO files (path) VALUES ('/ds/e')", "SELECT * FROM MERGE_DRAFT('/work')");
+        assertEquals(List.of("c", "d", "e"), published());
+        assertEquals("22023", state("SELECT * FROM ATTACH_DRAFT('/', '/work')"));
+    }
+
+    @Test
+    void aDraftIsAttachedToItsRecreatedOrigin() throws SQLException {
+        sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')", "DELETE FROM files WHERE path LIKE '/ds/%'",
+                "DELETE FROM files WHERE path = '/ds'", "INSERT INTO files (path) VALUES ('/work/c'), ('/ds/x')",
+                "SELECT * FROM ROLLBACK_PATH('/ds', 'v1')");
+        assertTrue(run("draft merge /work").expect(1).err().contains("nokv draft attach"));
+        assertEquals(List.of("c"), sql("SELECT relative_path FROM ATTACH_DRAFT('/ds', '/work')"));
+        output("draft merge /work");
+        assertEquals(List.of("a", "b", "c"), published());
+    }
+
+    @Test
+    void aMergeAfterARollbackWarnsThatItOmitsTheEarlierChanges() throws SQLException {
+        sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')", "INSERT INTO files (path) VALUES ('/work/c')",
+                "SELECT * FROM MERGE_DRAFT('/work')", "INSERT INTO files (path) VALUES ('/work/d')");
+        assertEquals("", run("draft merge /work").expect(0).err());
+        sql("SELECT * FROM ROLLBACK_PATH('/ds', 'v1')", "INSERT INTO files (path) VALUES ('/work/e')");
+        assertTrue(run("draft merge /work").expect(0).err().contains("paths such as ./d"));
+        output("draft attach /ds /work");
+        assertEquals("", run("draft merge /work").expect(0).err());
+        assertEquals(List.of("a", "b", "c", "d", "e"), published());
+    }
+
+    @Test
+    void droppingADraftNamesTheSnapshotOfItsReview() throws SQLException {
+        String version = sql("SELECT * FROM CREATE_DRAFT('/ds', '/work')",
+                "SELECT read_version FROM SNAPSHOT_SUBTREE('/work', label => 'review', fixed => TRUE)").getLast();
+        assertTrue(run("draft drop /work").expect(0).err().contains(version));
+        output("snapshot retire /work review --force");
+        assertEquals(List.of("v1"), sql("SELECT label FROM snapshots"));
+    }
+
+    @Test
+    void aPinnedSessionNamesTheDirectoryOfItsLabel() throws SQLException {
+        sql("INSERT INTO files (path) VALUES ('/other/x')",
+                "SELECT * FROM SNAPSHOT_SUBTREE('/other', label => 'v1', fixed => TRUE)");
+        String count = "SELECT count(*) FROM files WHERE type = 'FILE'";
+        assertEquals(List.of("2"), sql("SET nokv.snapshot = '/ds@v1'", count));
+        assertEquals(List.of("3"), sql("SET nokv.snapshot = '/other@v1'", count));
+        assertEquals("NSSNF", state("SELECT 1 FROM files FOR VERSION AS OF '/ds@v9'"));
+    }
 }

@@ -13,6 +13,16 @@ public interface Drafts {
      */
     DraftInfo create(String mount, long origin, long version, long toParent, FileName toName, LongConsumer progress);
 
+    /**
+     * Makes an existing directory a draft whose base is the origin's current tree. Its next merge makes the origin equal to it. The directory itself gets
+     * the mode, owner and extended attributes of the origin.
+     *
+     * @throws NamespaceException NOT_FOUND; NOT_A_DIRECTORY; INVALID_ARGUMENT if one directory contains the other; UNSUPPORTED before format 6
+     */
+    default DraftInfo attach(String mount, long origin, long draft) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot attach drafts");
+    }
+
     /** Returns the drafts of a mount by inode, including those in the trash. */
     List<DraftInfo> list(String mount);
 

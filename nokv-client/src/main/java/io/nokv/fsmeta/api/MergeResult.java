@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of {@link Drafts#merge}.
@@ -10,6 +11,20 @@ import java.util.List;
  * @param commitVersion the first version at which the origin has the changes; 0 unless {@code merged}
  * @param changes the number of entries that were created, changed, renamed or removed. A renamed or removed directory counts once
  * @param conflicts in the order of their paths, including those that a winner has decided
+ * @param undonePaths a sample of the escaped paths that earlier merges wrote, and that the origin has changed since, as by a rollback
  */
 public record MergeResult(boolean merged, long draftVersion, long commitVersion, long changes,
-        List<MergeConflict> conflicts) {}
+        List<MergeConflict> conflicts, List<String> undonePaths) {
+    public MergeResult(boolean merged, long draftVersion, long commitVersion, long changes,
+            List<MergeConflict> conflicts) {
+        this(merged, draftVersion, commitVersion, changes, conflicts, List.of());
+    }
+
+    /** Returns the warning about {@link #undonePaths}, if there are any. */
+    public Optional<String> undoneWarning() {
+        return undonePaths.stream().findFirst()
+                .map(path -> "the origin no longer has an earlier merge's result at paths such as ./" + path
+                        + ", and this merge has published only the later changes; to publish the whole draft, attach it again"
+                        + " with nokv draft attach or ATTACH_DRAFT");
+    }
+}

@@ -72,6 +72,15 @@ public interface Users {
     User grant(String name, String mount, long directory, Privilege privilege);
 
     /**
+     * Lets the user read the earlier versions of a removed directory, which exists at {@code version}. An existing grant on it stays as it is.
+     *
+     * @throws NamespaceException INVALID_ARGUMENT if the directory has not been removed, because the grant would cover its current files
+     */
+    default User grantRemoved(String name, String mount, long directory, long version) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "these users cannot be granted removed directories");
+    }
+
+    /**
      * Makes the user a member of the role, or no more. NOT_FOUND for either; INTO_ITSELF when the role is a member of the user, or the same.
      */
     User setMember(String name, String role, boolean member);

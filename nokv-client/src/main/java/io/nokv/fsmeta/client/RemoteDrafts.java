@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireDrafts;
 import io.nokv.fsmeta.grpc.wire.WireValues;
+import io.nokv.proto.fsmeta.v1.AttachDraftRequest;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.DropDraftRequest;
 import io.nokv.proto.fsmeta.v1.ListDraftsRequest;
@@ -29,6 +30,12 @@ record RemoteDrafts(ClientConnection connection) implements Drafts {
     }
 
     @Override
+    public DraftInfo attach(String mount, long origin, long draft) {
+        return WireDrafts.draft(connection.call(Rpc.ATTACH_DRAFT,
+                AttachDraftRequest.newBuilder().setMount(mount).setOrigin(origin).setDraft(draft).build()));
+    }
+
+    @Override
     public List<DraftInfo> list(String mount) {
         return connection.call(Rpc.LIST_DRAFTS, ListDraftsRequest.newBuilder().setMount(mount).build()).getDraftsList()
                 .stream().map(WireDrafts::draft).toList();
@@ -46,7 +53,7 @@ record RemoteDrafts(ClientConnection connection) implements Drafts {
                     }
                 });
         return new MergeResult(last.getMerged(), last.getDraftVersion(), last.getCommitVersion(), last.getChanges(),
-                conflicts);
+                conflicts, List.copyOf(last.getUndonePathsList()));
     }
 
     @Override

@@ -23,6 +23,14 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     }
 
     @Override
+    public DraftInfo attach(String mount, long origin, long draft) {
+        rights.requireWholeTrees("attaching a draft");
+        guard.requireWrite(mount, draft);
+        guard.requireSeen(mount, origin, 0);
+        return guard.change(List.of(mount), () -> all.drafts().attach(mount, origin, draft));
+    }
+
+    @Override
     public List<DraftInfo> list(String mount) {
         return guard.read(mount, 0, () -> all.drafts().list(mount),
                 part -> all.drafts().list(mount).stream().filter(draft -> part.has(draft.inode())).toList());
@@ -38,7 +46,7 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         long origin = get(mount, draft).origin();
         if (!guard.read(mount, 0, () -> true, part -> part.has(origin))) {
             throw new NamespaceException(Reason.NOT_FOUND, "cannot merge draft " + draft + " of mount " + mount
-                    + ": its origin was removed, or the user may not read it");
+                    + ": its origin was removed, or the user may not read it. " + DraftInfo.ATTACH_HINT);
         }
         if (options.dryRun()) {
             guard.requireSeen(mount, origin, 0);

@@ -65,6 +65,11 @@ record GuardedUsers(Users users, Rights rights) implements Users {
     }
 
     @Override
+    public User grantRemoved(String name, String mount, long directory, long version) {
+        return rights.asActor(() -> administer().grantRemoved(name, mount, directory, version));
+    }
+
+    @Override
     public User grant(String name, String mount, long directory, Privilege privilege) {
         return rights.asActor(() -> administer().grant(name, mount, directory, privilege));
     }

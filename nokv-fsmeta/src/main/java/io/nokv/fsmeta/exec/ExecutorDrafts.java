@@ -22,6 +22,14 @@ record ExecutorDrafts(NamespaceParts parts, CallGate gate) implements Drafts {
     }
 
     @Override
+    public DraftInfo attach(String mount, long origin, long draft) {
+        return gate.change(() -> {
+            Permissions.notForIdentities("attaching a draft");
+            return parts.merges.attachDraft(mount, origin, draft);
+        });
+    }
+
+    @Override
     public List<DraftInfo> list(String mount) {
         return gate.read(mount, 0, reads -> DraftTable.list(reads.view, new Mounts.Registered(mount, reads.mount)));
     }

@@ -54,6 +54,11 @@ record AwaitedUsers(Supplier<Users> users, BooleanSupplier isOpen) implements Us
     }
 
     @Override
+    public User grantRemoved(String name, String mount, long directory, long version) {
+        return users.get().grantRemoved(name, mount, directory, version);
+    }
+
+    @Override
     public User grant(String name, String mount, long directory, Privilege privilege) {
         return users.get().grant(name, mount, directory, privilege);
     }

@@ -35,6 +35,8 @@ record DraftCalls(Namespace namespace) {
 
     void bindTo(Binder binder) {
         binder.bind(Rpc.LIST_DRAFTS, this::list);
+        binder.bind(Rpc.ATTACH_DRAFT, request -> WireDrafts.draft(namespace.drafts()
+                .attach(WireRequests.mount(request.getMount()), request.getOrigin(), request.getDraft())));
         binder.bind(Rpc.DROP_DRAFT, this::drop);
     }
 
@@ -93,7 +95,8 @@ record DraftCalls(Namespace namespace) {
             message.addConflicts(encoded);
             bytes += encoded.getSerializedSize();
         }
-        to.send(message.setDone(true).setMerged(result.merged()).setChanges(result.changes())
+        to.send(message.setDone(true).addAllUndonePaths(result.undonePaths()).setMerged(result.merged())
+                .setChanges(result.changes())
                 .setDraftVersion(result.draftVersion()).setCommitVersion(result.commitVersion()).build());
     }
 

@@ -388,11 +388,16 @@ class DraftsTest {
 
     @Test
     void theCostOfADiffAndAMergeDoesNotDependOnTheSizeOfTheTree() {
-        assertEquals(rowsRead(20), rowsRead(3_000));
+        assertEquals(rowsRead(20, 0), rowsRead(3_000, 0));
+    }
+
+    @Test
+    void theCostForASmallTreeDoesNotDependOnChangesElsewhere() {
+        assertEquals(rowsRead(20, 400), rowsRead(20, 2_000));
     }
 
     /** Returns the rows that this thread reads from views while it reviews and merges ten changes. */
-    private long rowsRead(int files) {
+    private long rowsRead(int files, int unrelated) {
         Thread caller = Thread.currentThread();
         AtomicLong rows = new AtomicLong();
         reopenAs(NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
@@ -419,6 +424,7 @@ class DraftsTest {
         DraftInfo draft = fs.namespace().drafts().create(MOUNT, ds, 0, ROOT, FileName.of("work"), _ -> {});
         work = draft.inode();
         IntStream.range(0, 10).forEach(i -> fs.resize(inode("/work/f" + i), 1));
+        IntStream.range(0, unrelated).forEach(i -> fs.file(ROOT, "other" + i, 1));
         rows.set(0);
         assertEquals(10, diff(draft.base(), draft.at(fs.namespace().readVersion())).size());
         assertEquals(10, merge(Winner.NONE).changes());

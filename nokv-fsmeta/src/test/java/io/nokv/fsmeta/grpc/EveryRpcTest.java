@@ -476,13 +476,16 @@ class EveryRpcTest {
         all.add(scenario(Rpc.CREATE_DRAFT, call("create", MOUNT, 2 * ROOT, -5L, ROOT, name("work")), draft,
                 c -> c.drafts().create(MOUNT, 2 * ROOT, -5, ROOT, name("work"), _ -> {})));
         all.add(scenario(Rpc.LIST_DRAFTS, call("list", MOUNT), List.of(draft), c -> c.drafts().list(MOUNT)));
+        all.add(scenario(Rpc.ATTACH_DRAFT, call("attach", MOUNT, 2 * ROOT, 3 * ROOT),
+                new DraftInfo(MOUNT, 3 * ROOT, 2 * ROOT, -9, 10, 2 * ROOT),
+                c -> c.drafts().attach(MOUNT, 2 * ROOT, 3 * ROOT)));
         all.add(scenario(Rpc.DROP_DRAFT, call("drop", MOUNT, ROOT, true), draft,
                 c -> c.drafts().drop(MOUNT, ROOT, true)));
         MergeOptions merge = new MergeOptions(-5, MergeOptions.Winner.ORIGIN, true);
         MergeConflict conflict = new MergeConflict(new byte[]{'a'}, Difference.Kind.RENAMED, Difference.Kind.CHANGED,
                 new byte[]{'a', '/', (byte) 0xfe});
         all.add(scenario(Rpc.MERGE_DRAFT, call("merge", MOUNT, ROOT, merge),
-                new MergeResult(true, -5, 6, 7, Collections.nCopies(30_000, conflict)),
+                new MergeResult(true, -5, 6, 7, Collections.nCopies(30_000, conflict), List.of("a")),
                 c -> c.drafts().merge(MOUNT, ROOT, merge, _ -> {})));
         UsageReport report = new UsageReport(9, 5_000, List.of(new UsageReport.Difference(-5, false, 1, 2, 3, 4),
                 new UsageReport.Difference(ROOT, true, 5, 6, 7, 8)));

@@ -180,6 +180,12 @@ public enum TableFunction {
             List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("version")),
             List.of(List.of("path", "to_path", "version")), List.of("version"), DraftColumns.DRAFT),
 
+    /** Source rows: {@link DraftColumns.PathDiffRow}. */
+    ATTACH_DRAFT("ATTACH_DRAFT(path, to_path)",
+            "Makes the existing directory to_path a draft of path, and lists what a merge would delete or change", true,
+            List.of(Parameter.text("path"), Parameter.text("to_path")), List.of(List.of("path", "to_path")), List.of(),
+            DraftColumns.DIFFERENCES),
+
     /** Source rows: {@link DraftColumns.ListedDraft}. */
     DRAFTS("DRAFTS()", "Lists the drafts of all mounts", false, List.of(), List.of(List.of()), List.of(),
             DraftColumns.DRAFTS),

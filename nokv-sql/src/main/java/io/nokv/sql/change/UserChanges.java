@@ -1,11 +1,14 @@
 package io.nokv.sql.change;
 
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
@@ -42,6 +45,7 @@ public final class UserChanges {
                     s.users().stream().distinct().filter(name -> !s.ifExists() || users.find(name) != null)
                             .<Consumer<Users>>map(name -> all -> ofRoles(() -> all.drop(name))).toList());
             case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s));
+            case UserStatement.GrantRemoved s -> commit(users, grantRemoved(s, namespace, mount));
             case UserStatement.Revoke s when s.places().areDirectories() ->
                 revokeDirectories(s, namespace, mount, notices);
             case UserStatement.Revoke s -> commit(users, revoke(users, places(s.places(), namespace, mount), s));
@@ -116,6 +120,23 @@ public final class UserChanges {
                 boolean changes = statement.privilege() == Privilege.WRITE
                         || user.grants().stream().anyMatch(g -> place.isOf(g) && g.privilege() == Privilege.WRITE);
                 steps.add(granting(name, place.mount, place.directory, changes ? Privilege.WRITE : Privilege.READ));
+            }
+        }
+        return steps;
+    }
+
+    private static List<Consumer<Users>> grantRemoved(UserStatement.GrantRemoved statement, LocalNamespace namespace,
+            String mount) {
+        List<Consumer<Users>> steps = new ArrayList<>();
+        for (String text : statement.paths()) {
+            NamespacePath path = NamespacePath.parse(text, mount);
+            ResolvedPath then = namespace
+                    .resolvePath(path.mount(), statement.version(), EntryPath.of(NameEscapes.unescape(path.path())))
+                    .requireCovered(path.mount(), statement.version());
+            try (NamespaceView view = namespace.view(then.version())) {
+                long directory = new NamespacePath(path.mount(), then.path().toString()).directory(view).inode();
+                statement.users().forEach(
+                        name -> steps.add(users -> users.grantRemoved(name, path.mount(), directory, then.version())));
             }
         }
         return steps;

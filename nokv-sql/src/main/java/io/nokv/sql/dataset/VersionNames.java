@@ -15,11 +15,12 @@ import io.nokv.sql.expr.DataTypes;
 import java.time.ZoneId;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolver for a text that names a version: its number, a snapshot label, or a time, in this order.
+ * The resolver for a text that names a version: its number, a snapshot label, {@code PATH@LABEL}, or a time, in this order.
  *
  * @param mount the session's mount
  * @param versionAt returns the version at a time in milliseconds
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, LongUnaryOperator versionAt) {
     /** The numbers that the namespace does not take for versions. */
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
+    private static final Pattern QUALIFIED = Pattern.compile("((?:[^:/]+:)?/.*)@([^@]+)", Pattern.DOTALL);
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d?-\\d.*");
 
     /**
@@ -59,6 +61,10 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
                 // The label of another directory is never taken for a time.
                 throw SqlState.SNAPSHOT_NOT_FOUND.failure(String.valueOf(e.getMessage()));
             }
+        }
+        Matcher qualified = QUALIFIED.matcher(text);
+        if (path == null && qualified.matches()) {
+            return new VersionNames(namespace, in, zone, versionAt).resolve(qualified.group(2), qualified.group(1));
         }
         if (NUMBER.matcher(text).matches()) {
             return (Long) DataTypes.of(Column.Type.BIGINT).parse(text, zone);

@@ -35,6 +35,9 @@ public sealed interface UserStatement extends ParsedStatement {
      */
     record Places(boolean areDirectories, List<String> names) {}
 
+    /** A grant on the removed directories that had these paths at {@code version}, which is a label or a number. */
+    record GrantRemoved(List<String> paths, String version, List<String> users) implements UserStatement {}
+
     record Grant(Privilege privilege, Places places, List<String> users) implements UserStatement {}
 
     /** @param rest what the users may do afterwards, unless they may do less already; null for nothing */

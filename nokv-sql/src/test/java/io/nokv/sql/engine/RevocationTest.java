@@ -252,4 +252,35 @@ final class RevocationTest {
         assertEquals(List.of(), notices);
         assertEquals("", run(ada, read));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rmdir", "trash", "purge"})
+    void theEarlierVersionsOfAReplacedDirectoryCanBeGrantedAlone(String how) {
+        String read = fixV1();
+        String grant = "GRANT SELECT ON DIRECTORY '/ds' FOR VERSION AS OF 'v1' TO ada";
+        assertEquals("22023", run(root, grant));
+        replace(how);
+        assertEquals("", run(ada, read));
+        admin(grant, grant);
+        assertEquals("42501", run(ada, grant));
+        assertEquals("/ds/a", run(ada, read));
+        assertEquals("/ds/a", run(ada, "SELECT path FROM SUBTREE('/ds', snapshot => 'v1')"));
+        assertEquals("", run(ada, "SELECT path FROM files WHERE name = 'b'"));
+        assertEquals("/ds", run(root, "SELECT name FROM GRANTS() WHERE detached"));
+        admin("REVOKE SELECT ON DIRECTORY '/ds' FROM ada");
+        assertEquals("", run(ada, read));
+    }
+
+    @Test
+    void anAttachedDraftNeedsThePrivilegesOfTheCurrentDirectories() {
+        admin("GRANT ALL ON DIRECTORY '/ds' TO ada", "SELECT * FROM CREATE_DRAFT('/ds', '/home/work')");
+        replace("trash");
+        String attach = "SELECT relative_path FROM ATTACH_DRAFT('/ds', '/home/work') WHERE kind = 'REMOVED'";
+        assertEquals("NSENT", run(ada, attach));
+        admin("GRANT SELECT ON DIRECTORY '/ds' TO ada");
+        assertEquals("42501", run(ada, "SELECT kind FROM ATTACH_DRAFT('/home/work', '/ds')"));
+        assertEquals("b", run(ada, attach));
+        assertEquals("42501", run(ada, "SELECT changes FROM MERGE_DRAFT('/home/work')"));
+        assertEquals("2", run(root, "SELECT changes FROM MERGE_DRAFT('/home/work')"));
+    }
 }

@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "draft", description = {"Creates, reviews, merges and drops drafts.",
         "A draft is a copy of a directory tree whose changes can be merged back."}, footer = {"",
                 "Example: nokv draft create /datasets/imagenet /work/relabel"}, subcommands = {
-                        DraftCommand.Create.class, DraftCommand.ListDrafts.class, DraftCommand.Diff.class,
+                        DraftCommand.Create.class, DraftCommand.Attach.class, DraftCommand.ListDrafts.class,
+                        DraftCommand.Diff.class,
                         DraftCommand.Conflicts.class, DraftCommand.Merge.class, DraftCommand.Drop.class})
 public final class DraftCommand implements Runnable {
     private static final int CONFLICTS_IN_MESSAGE = 20;
@@ -54,7 +55,7 @@ public final class DraftCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(Objects.requireNonNull(spec).commandLine(),
-                "missing subcommand; use create, list, diff, conflicts, merge or drop");
+                "missing subcommand; use create, attach, list, diff, conflicts, merge or drop");
     }
 
     private static Table table(Namespace namespace, List<DraftInfo> drafts) {
@@ -103,7 +104,8 @@ public final class DraftCommand implements Runnable {
             long inode = NamespacePath.find(namespace, mount(), path).inode();
             return namespace.drafts().list(mount()).stream().filter(draft -> draft.inode() == inode).findFirst()
                     .orElseThrow(() -> new CommandFailure(ExitCode.FAILED,
-                            "NOT_FOUND: " + path + " is not a draft; nokv draft list shows the drafts"));
+                            "NOT_FOUND: " + path + " is not a draft; nokv draft list shows the drafts. "
+                                    + DraftInfo.ATTACH_HINT));
         }
     }
 
@@ -149,6 +151,29 @@ public final class DraftCommand implements Runnable {
             long parent = NamespacePath.find(namespace, mount(), slash <= 0 ? "/" : to.substring(0, slash)).inode();
             return table(namespace, List.of(namespace.drafts().create(mount(), from.directory(), from.version(), parent,
                     FileName.ofEscaped(to.substring(slash + 1)), _ -> {})));
+        }
+    }
+
+    @Command(name = "attach", description = {
+            "Makes an existing directory a draft, and lists what a merge would delete or change.",
+            "Use it after a job has recreated a draft or its origin. The next merge makes ORIGIN equal to PATH."}, footer = {
+                    "", "Example: nokv draft attach /datasets/imagenet /work/relabel"})
+    static final class Attach extends NamespaceCommand.InMount {
+        @Parameters(index = "0", paramLabel = "ORIGIN", description = "The directory that merges will change.")
+        private String origin = "";
+
+        @Parameters(index = "1", paramLabel = "PATH", description = "The directory of the draft, outside ORIGIN.")
+        private String path = "";
+
+        Attach(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected Table ask(Namespace namespace) {
+            DraftInfo draft = namespace.drafts().attach(mount(), NamespacePath.find(namespace, mount(), origin).inode(),
+                    NamespacePath.find(namespace, mount(), path).inode());
+            return SnapshotCompareCommand.table(namespace, draft.base(), draft.at(draft.baseVersion()), false);
         }
     }
 
@@ -262,6 +287,7 @@ public final class DraftCommand implements Runnable {
                                 .collect(Collectors.joining(", "))
                         + "; nokv draft conflicts lists all, and --winner decides them");
             }
+            result.undoneWarning().ifPresent(warning -> terminal.err().println("warning: " + warning));
             result.conflicts().forEach(one -> one.duplicateWarning()
                     .ifPresent(warning -> terminal.err().println("warning: in the origin, " + warning)));
             Table table = new Table("mount", "path", "changes", "conflicts", "base_version", "commit_version");
@@ -276,8 +302,11 @@ public final class DraftCommand implements Runnable {
         @Option(names = "--keep-files", description = "Keeps the directory as an ordinary one.")
         private boolean keepFiles;
 
+        private final Terminal terminal;
+
         Drop(Terminal terminal) {
             super(terminal);
+            this.terminal = terminal;
         }
 
         @Override
@@ -285,6 +314,7 @@ public final class DraftCommand implements Runnable {
             DraftInfo draft = draft(namespace);
             Table table = table(namespace, List.of(draft));
             namespace.drafts().drop(mount(), draft.inode(), keepFiles);
+            draft.snapshotWarning(namespace).ifPresent(warning -> terminal.err().println("warning: " + warning));
             return table;
         }
     }

@@ -465,6 +465,11 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setListDrafts, PipelineCall::getListDrafts, ReplyCase.DRAFTS,
             PipelineReply.Builder::setDrafts, PipelineReply::getDrafts);
 
+    public static final Rpc<AttachDraftRequest, DraftDetails> ATTACH_DRAFT = new Rpc<>(
+            FSMetadataGrpc.getAttachDraftMethod(),
+            Kind.ADMIN, 1, CallCase.ATTACH_DRAFT, PipelineCall.Builder::setAttachDraft, PipelineCall::getAttachDraft,
+            ReplyCase.DRAFT, PipelineReply.Builder::setDraft, PipelineReply::getDraft);
+
     public static final Rpc<DropDraftRequest, DraftDetails> DROP_DRAFT = new Rpc<>(FSMetadataGrpc.getDropDraftMethod(),
             Kind.ADMIN, 1, CallCase.DROP_DRAFT, PipelineCall.Builder::setDropDraft, PipelineCall::getDropDraft,
             ReplyCase.DRAFT, PipelineReply.Builder::setDraft, PipelineReply::getDraft);
@@ -525,7 +530,7 @@ public final class Rpc<Q, R> {
             CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,
             GET_BLOB_OWNERSHIP, SET_BLOB_OWNERSHIP, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
-            DIFF_TREES, ROLLBACK, CREATE_DRAFT, MERGE_DRAFT, LIST_DRAFTS, DROP_DRAFT,
+            DIFF_TREES, ROLLBACK, CREATE_DRAFT, MERGE_DRAFT, LIST_DRAFTS, ATTACH_DRAFT, DROP_DRAFT,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,

@@ -28,12 +28,13 @@ public final class WireDrafts {
 
     public static DraftDetails draft(DraftInfo draft) {
         return DraftDetails.newBuilder().setMount(draft.mount()).setInode(draft.inode()).setOrigin(draft.origin())
-                .setBaseVersion(draft.baseVersion()).setCreatedAtMs(draft.createdAtMillis()).build();
+                .setBaseVersion(draft.baseVersion()).setCreatedAtMs(draft.createdAtMillis())
+                .setBaseIsOrigin(draft.baseDirectory() != draft.inode()).build();
     }
 
     public static DraftInfo draft(DraftDetails draft) {
         return new DraftInfo(draft.getMount(), draft.getInode(), draft.getOrigin(), draft.getBaseVersion(),
-                draft.getCreatedAtMs());
+                draft.getCreatedAtMs(), draft.getBaseIsOrigin() ? draft.getOrigin() : draft.getInode());
     }
 
     public static DraftConflict conflict(MergeConflict conflict) {

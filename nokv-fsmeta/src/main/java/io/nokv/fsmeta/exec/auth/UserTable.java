@@ -379,15 +379,34 @@ public final class UserTable implements Users {
     }
 
     @Override
+    public User grantRemoved(String name, String mount, long directory, long version) {
+        NamespaceReads now = mountTable.reads(runner.latest(), mount);
+        if (now.directory(directory) != null && now.rootOf(directory) == Namespace.ROOT_INODE) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot grant only the earlier versions of directory "
+                    + directory
+                    + ": it still exists, and a grant covers its current files too; grant it by its current path, or grant a clone of that version");
+        }
+        return grant(name, mount, directory, Privilege.READ, version);
+    }
+
+    @Override
     public User grant(String name, String mount, long directory, Privilege privilege) {
+        return grant(name, mount, directory, privilege, 0);
+    }
+
+    /** @param version a version at which a removed directory exists, or 0 for a current one */
+    private User grant(String name, String mount, long directory, Privilege privilege, long version) {
         long number = mountTable.number(runner.latest(), mount);
         boolean revokesAll = directory == Namespace.ROOT_INODE && privilege == null;
         return change((txn, users) -> {
             boolean isHeld = require(users, name).grants().stream()
                     .anyMatch(grant -> grant.mount().equals(mount) && grant.directory() == directory);
+            if (isHeld && version != 0) {
+                return;
+            }
             // An existing grant can be lowered after its directory was deleted.
             if (privilege != null && !isHeld) {
-                NamespaceReads reads = new NamespaceReads(txn, number, mount);
+                NamespaceReads reads = new NamespaceReads(version == 0 ? txn : runner.viewAt(version), number, mount);
                 reads.requireDirectory(directory);
                 new RecordedPaths(runner, reads, OwnedKind.GRANT).attach(txn, directory, name);
             }

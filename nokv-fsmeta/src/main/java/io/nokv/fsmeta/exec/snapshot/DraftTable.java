@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -31,7 +32,7 @@ public final class DraftTable {
     private static final long SWEEP_NANOS = 60_000_000_000L;
 
     /** @param writtenAt the version at which the draft was created or last merged */
-    record Row(DraftInfo info, long writtenAt) {
+    record Row(DraftInfo info, long writtenAt, List<String> mergedPaths) {
         /** Returns whether the row is still that of the commit which created the draft. */
         boolean isNew() {
             return info.baseVersion() == writtenAt;
@@ -55,7 +56,7 @@ public final class DraftTable {
         byte[] prefix = Keys.settings(mount.mount(), RowKind.DRAFT);
         try (View.Rows rows = view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
             while (rows.next()) {
-                drafts.add(new Row(info(mount.name(), rows.key(), rows.value(), rows.version()), rows.version()));
+                drafts.add(row(mount.name(), rows.key(), rows.value(), rows.version()));
             }
         }
         return drafts;
@@ -72,10 +73,12 @@ public final class DraftTable {
         return list(view, mount).stream().mapToLong(DraftInfo::baseVersion);
     }
 
-    private static DraftInfo info(String mount, byte[] key, byte[] value, long version) {
+    private static Row row(String mount, byte[] key, byte[] value, long version) {
         DraftRecord record = NamespaceReads.decoded(key, value, DraftRecord::decode);
-        return new DraftInfo(mount, ((RowKey.Draft) RowKey.parse(key)).directory(), record.origin(),
-                record.baseVersion() == 0 ? version : record.baseVersion(), record.createdAtMillis());
+        long draft = ((RowKey.Draft) RowKey.parse(key)).directory();
+        return new Row(new DraftInfo(mount, draft, record.origin(),
+                record.baseVersion() == 0 ? version : record.baseVersion(), record.createdAtMillis(),
+                record.baseIsOrigin() ? record.origin() : draft), version, record.mergedPaths());
     }
 
     /** Returns the row of a draft, or fails with NOT_FOUND. */
@@ -85,14 +88,15 @@ public final class DraftTable {
         if (row == null) {
             throw DraftInfo.notFound(reads.mountName, draft);
         }
-        return new Row(info(reads.mountName, key, row.value(), row.version()), row.version());
+        return row(reads.mountName, key, row.value(), row.version());
     }
 
     /** Makes a directory a draft, whose base is the version at which {@code changes} commit. */
-    static void add(ChangeSet changes, String mount, long draft, long origin) {
+    static void add(ChangeSet changes, String mount, long draft, long origin, boolean baseIsOrigin) {
         MountChanges m = changes.on(mount);
         Horizons.pin(m.txn, m.reads, m.txn.version());
-        m.txn.insert(Keys.draft(m.mount, draft), new DraftRecord(origin, 0, changes.nowNs / 1_000_000).encode());
+        m.txn.put(Keys.draft(m.mount, draft),
+                new DraftRecord(origin, 0, changes.nowNs / 1_000_000, baseIsOrigin, List.of()).encode());
         Topic.DRAFTS.announce(m.txn, m.mount);
     }
 
@@ -102,17 +106,18 @@ public final class DraftTable {
             NamespaceReads reads = new NamespaceReads(txn, mount.mount(), mount.name());
             Row row = require(reads, draft);
             if (row.isNew()) {
-                horizons.pinTree(txn, reads, row.info.baseVersion(), draft);
-                setBase(txn, mount.mount(), row.info, row.info.baseVersion());
+                horizons.pinTree(txn, reads, row.info.baseVersion(), row.info.baseDirectory());
+                setBase(txn, mount.mount(), row.info, row.info.base(), List.of());
             }
             return row.info;
         }).value();
     }
 
-    /** The caller has pinned the draft's tree at {@code version}. */
-    static void setBase(Txn txn, long mount, DraftInfo draft, long version) {
+    /** The caller has pinned the tree {@code base}. */
+    static void setBase(Txn txn, long mount, DraftInfo draft, TreeRef base, List<String> mergedPaths) {
         txn.put(Keys.draft(mount, draft.inode()),
-                new DraftRecord(draft.origin(), version, draft.createdAtMillis()).encode());
+                new DraftRecord(draft.origin(), base.version(), draft.createdAtMillis(),
+                        base.directory() != draft.inode(), mergedPaths).encode());
     }
 
     static void delete(Txn txn, long mount, long draft) {

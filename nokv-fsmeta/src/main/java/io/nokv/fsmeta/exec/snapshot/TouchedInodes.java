@@ -28,6 +28,7 @@ import java.util.function.LongConsumer;
  */
 public final class TouchedInodes {
     private static final int FIRST = 64;
+    private static final int FIRST_TREE_TRY = 256;
     /** Of the array and of the set. */
     private static final int BYTES_EACH = 24;
     /** A tree with so few entries is listed sooner than anything else is done. */
@@ -61,7 +62,7 @@ public final class TouchedInodes {
             LongConsumer progress) {
         TouchedInodes touched = new TouchedInodes(before, after, progress);
         if (before.version() != after.version()) {
-            if (!touched.readLog(runner) && !touched.compareTrees(small) && !touched.readRows(runner)) {
+            if (!touched.readLog(runner, small > 0) && !touched.compareTrees(small) && !touched.readRows(runner)) {
                 touched.compareTrees(Long.MAX_VALUE);
             }
             touched.addMovedTrees();
@@ -83,8 +84,14 @@ public final class TouchedInodes {
         }
     }
 
-    /** Takes what watchers were told of; false when that is not kept for so long, or includes a large commit. */
-    private boolean readLog(TxnRunner runner) {
+    /**
+     * Adds the inodes of the mount's events. Returns false if the log is not kept for so long, or includes a large commit.
+     *
+     * @param triesTrees whether to list the trees instead if they turn out to be smaller than the log, so that the smaller of the two bounds the cost
+     */
+    private boolean readLog(TxnRunner runner, boolean triesTrees) {
+        long commits = 0;
+        long nextTry = FIRST_TREE_TRY;
         LogFilter events = new LogFilter(LogFilter.Kind.EVENTS, List.of(Keys.mountPrefix(before.reads.mount)));
         try (CommitLog.Changes changes = runner.commitLog().changes(events, earlier.version(), later.version())) {
             while (changes.next()) {
@@ -93,6 +100,12 @@ public final class TouchedInodes {
                     return false;
                 }
                 FeedEvents.inodes(changes.annotation(), before.reads.mount, this::add);
+                if (triesTrees && Math.max(++commits, count) >= nextTry) {
+                    if (later.visit(nextTry, (_, _) -> progress.accept(0)) && compareTrees(nextTry)) {
+                        return true;
+                    }
+                    nextTry *= 4;
+                }
             }
             return true;
         } catch (NokvException e) {

@@ -99,14 +99,37 @@ public final class TreeMerges {
         String mount = origin.reads.mountName;
         runner.requireFormat(5, "a draft");
         NamespaceReads latest = mounts.reads(runner.latest(), mount);
-        requireLive(latest, origin.top(), "the origin");
+        requireLive(latest, origin.top(), "the origin", "");
         latest.requireDirectory(toParent);
         if (isAtOrBelow(latest, toParent, origin.top())) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a draft inside its origin, directory "
                     + origin.top() + " of mount " + mount + "; choose a path outside that directory");
         }
-        long inode = clone.run((changes, top) -> DraftTable.add(changes, mount, top, origin.top()));
+        long inode = clone.run((changes, top) -> DraftTable.add(changes, mount, top, origin.top(), false));
         return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, latest.mount), inode);
+    }
+
+    /** Implements {@link Drafts#attach}. */
+    public DraftInfo attachDraft(String mount, long origin, long draft) {
+        runner.requireFormat(6, "attaching a draft");
+        long number = transactions.run(changes -> {
+            NamespaceReads reads = changes.on(mount).reads;
+            reads.requireDirectory(origin);
+            reads.requireDirectory(draft);
+            requireSeparate(reads, draft, origin);
+            checkPath(changes, reads, origin);
+            checkPath(changes, reads, draft);
+            // A job recreates the directory with default permissions, which the merge would otherwise give to the origin.
+            TreeNode.Reader reader = new TreeNode.Reader(reads, key -> check(changes, key));
+            TreeNode model = reader.inode(origin);
+            model.dependOnState();
+            if (!TreeNode.areEqual(reader.inode(draft), model)) {
+                new EntryWriter(changes, mount, _ -> {}).update(reader.inode(draft), model);
+            }
+            DraftTable.add(changes, mount, draft, origin, true);
+            return reads.mount;
+        }).value();
+        return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, number), draft);
     }
 
     /** Implements {@link Drafts#drop}. */
@@ -146,7 +169,7 @@ public final class TreeMerges {
             }
             return new MergeResult(result.merged(), result.draftVersion(),
                     result.commitVersion() != 0 ? result.commitVersion() : done.version(), result.changes(),
-                    result.conflicts());
+                    result.conflicts(), result.undonePaths());
         }
     }
 
@@ -181,7 +204,8 @@ public final class TreeMerges {
     private static void requireNotBeforeBase(DraftInfo draft, long version) {
         if (version != 0 && version < draft.baseVersion()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot merge version " + version + " of draft "
-                    + draft.inode() + ": the draft was created or merged at the later version " + draft.baseVersion());
+                    + draft.inode() + ": the draft was created, attached or merged at the later version "
+                    + draft.baseVersion());
         }
     }
 
@@ -194,10 +218,10 @@ public final class TreeMerges {
         DraftTable.Row row = DraftTable.require(now, source.inode());
         DraftInfo draft = row.info();
         requireNotBeforeBase(draft, options.version());
-        requireSeparate(now, draft);
+        requireSeparate(now, draft.inode(), draft.origin());
         CommitLabel label = options.label();
-        if (label != null || options.requiresUnchangedOrigin()) {
-            // These options promise a certain state, which a concurrent merge of a later version has passed.
+        if (label != null || options.requiresUnchangedOrigin() || draft.baseDirectory() != draft.inode()) {
+            // These options and an attachment promise a certain state, which a concurrent merge of a later version has passed.
             requireNotBeforeBase(draft, reviewed);
         } else if (reviewed <= draft.baseVersion()) {
             // An earlier or concurrent merge has included this version.
@@ -207,7 +231,7 @@ public final class TreeMerges {
         try (History.Retention _ = runner.history().retain(draft.baseVersion(), "merge");
                 History.Retention _ = runner.history().retain(version, "merge")) {
             NamespaceReads then = CachingView.around(mounts.reads(runner.viewAt(draft.baseVersion()), mount));
-            TreeNode base = new TreeNode.Reader(then).inode(draft.inode());
+            TreeNode base = new TreeNode.Reader(then).inode(draft.baseDirectory());
             TreeNode target = new TreeNode.Reader(now, key -> check(changes, key)).inode(draft.origin());
             ChangedEntries changed = ChangedEntries.between(base, source, runner, work);
             if (label != null) {
@@ -227,18 +251,20 @@ public final class TreeMerges {
                 plan = new MergePlan(changed, target, options.winner(), history, work)
                         .compute(new Pair(TreePath.TOP, target.entry().name(), base, source), target.entry().parent());
             }
+            List<String> undone = MergedPaths.undone(row.mergedPaths(), base, source, target);
             if (changes == null || (options.winner() == Winner.NONE && !plan.conflicts.isEmpty())) {
-                return new MergeResult(false, reviewed, 0, 0, plan.conflicts);
+                return new MergeResult(false, reviewed, 0, 0, plan.conflicts, undone);
             }
             checkPath(changes, now, draft.origin());
             long count = write(changes, new Pair(TreePath.TOP, target.entry().name(), target, source), plan.edits,
                     changed,
                     ChangedEntries.UNKNOWN, work);
-            DraftTable.setBase(changes.txn, now.mount, draft, reviewed);
+            DraftTable.setBase(changes.txn, now.mount, draft, draft.at(reviewed),
+                    runner.pendingUpgrade(6) == null ? MergedPaths.sample(plan.edits, row.mergedPaths()) : List.of());
             if (label != null) {
                 labels.add(changes.on(mount), draft.origin(), label);
             }
-            return new MergeResult(true, reviewed, 0, count, plan.conflicts);
+            return new MergeResult(true, reviewed, 0, count, plan.conflicts, undone);
         }
     }
 
@@ -256,11 +282,11 @@ public final class TreeMerges {
         return new PathComparison(new Pair(TreePath.TOP, null, before, after), changed, () -> work.accept(0)).next();
     }
 
-    private static void requireSeparate(NamespaceReads now, DraftInfo draft) {
-        requireLive(now, draft.inode(), "the draft");
-        requireLive(now, draft.origin(), "the origin of the draft");
-        if (isAtOrBelow(now, draft.inode(), draft.origin()) || isAtOrBelow(now, draft.origin(), draft.inode())) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot merge draft " + draft.inode()
+    private static void requireSeparate(NamespaceReads now, long draft, long origin) {
+        requireLive(now, draft, "the draft", "");
+        requireLive(now, origin, "the origin of the draft", ". " + DraftInfo.ATTACH_HINT);
+        if (isAtOrBelow(now, draft, origin) || isAtOrBelow(now, origin, draft)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot use draft " + draft
                     + " while it and its origin are inside one another; move one of them out");
         }
     }
@@ -285,7 +311,7 @@ public final class TreeMerges {
         String mount = source.reader().reads().mountName;
         NamespaceReads now = mounts.reads(runner.viewAt(changes.txn.version()), mount);
         now.requireDirectory(directory);
-        requireLive(now, directory, "the target of the rollback");
+        requireLive(now, directory, "the target of the rollback", "");
         if (name == null && !TreeNode.isDirectory(source)) {
             throw new NamespaceException(Reason.NOT_A_DIRECTORY, "cannot roll back directory " + directory
                     + " of mount " + mount + " to inode " + source.inode() + ", which is not a directory");
@@ -394,10 +420,10 @@ public final class TreeMerges {
         return reads.directory(directory) != null && reads.rootOf(directory) == Namespace.ROOT_INODE;
     }
 
-    private static void requireLive(NamespaceReads reads, long directory, String what) {
+    private static void requireLive(NamespaceReads reads, long directory, String what, String hint) {
         if (!isLive(reads, directory)) {
             throw new NamespaceException(Reason.NOT_FOUND, what + ", directory " + directory + " of mount "
-                    + reads.mountName + ", has been removed; restore it from the trash if it is still there");
+                    + reads.mountName + ", has been removed; restore it from the trash if it is still there" + hint);
         }
     }
 }

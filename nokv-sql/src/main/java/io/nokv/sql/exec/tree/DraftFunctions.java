@@ -46,7 +46,7 @@ final class DraftFunctions {
         long inode = path.directory(x.views().current()).inode();
         return x.namespace().drafts().list(path.mount()).stream().filter(draft -> draft.inode() == inode).findFirst()
                 .orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND,
-                        "directory " + path + " is not a draft; DRAFTS() lists the drafts"));
+                        "directory " + path + " is not a draft; DRAFTS() lists the drafts. " + DraftInfo.ATTACH_HINT));
     }
 
     /** @param a path, to_path, from_version, to_version, by_checksum */
@@ -100,14 +100,32 @@ final class DraftFunctions {
     /** @param a path, to_path, version */
     static DraftRow create(Execution x, Object[] a) {
         NamespacePath origin = path(x, a[0]);
-        NamespacePath to = path(x, a[1]);
+        NamespacePath to = draftPath(x, origin, a[1]);
+        TreeRef from = tree(x, origin, x.views().ofSnapshot(a[2]));
+        return row(x, x.namespace().drafts().create(from.mount(), from.directory(), from.version(),
+                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick()));
+    }
+
+    private static NamespacePath draftPath(Execution x, NamespacePath origin, Object argument) {
+        NamespacePath to = path(x, argument);
         if (!origin.mount().equals(to.mount())) {
             throw new NamespaceException(Reason.CROSS_MOUNT,
                     "cannot create a draft of " + origin + " at " + to + ": they are in different mounts");
         }
-        TreeRef from = tree(x, origin, x.views().ofSnapshot(a[2]));
-        return row(x, x.namespace().drafts().create(from.mount(), from.directory(), from.version(),
-                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick()));
+        return to;
+    }
+
+    /** @param a path, to_path */
+    static DraftInfo attach(Execution x, Object[] a) {
+        NamespacePath origin = path(x, a[0]);
+        NamespaceView view = x.views().current();
+        return x.namespace().drafts().attach(origin.mount(), origin.directory(view).inode(),
+                draftPath(x, origin, a[1]).directory(view).inode());
+    }
+
+    /** Returns the changes that merging a newly attached draft would make. */
+    static Source preview(Execution x, DraftInfo attached) {
+        return diff(x, attached.base(), attached.at(attached.baseVersion()), false);
     }
 
     static List<ListedDraft> list(Execution x) {
@@ -178,6 +196,7 @@ final class DraftFunctions {
                             .collect(Collectors.joining(", "))
                     + "; DRAFT_CONFLICTS lists all, and winner => 'DRAFT' or 'ORIGIN' decides them");
         }
+        result.undoneWarning().ifPresent(x.terms().session()::warn);
         long duplicates = result.conflicts().stream().filter(MergeConflict::isDuplicated).count();
         if (duplicates > 0) {
             x.terms().session().warn("the merge has left " + duplicates + (duplicates == 1 ? " entry" : " entries")
@@ -201,6 +220,7 @@ final class DraftFunctions {
     static DraftRow drop(Execution x, Object[] a) {
         DraftRow row = row(x, draft(x, a[0]));
         x.namespace().drafts().drop(row.draft().mount(), row.draft().inode(), Boolean.TRUE.equals(a[1]));
+        row.draft().snapshotWarning(x.namespace()).ifPresent(x.terms().session()::warn);
         return row;
     }
 }

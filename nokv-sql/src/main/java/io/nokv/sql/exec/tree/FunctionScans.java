@@ -88,6 +88,8 @@ public final class FunctionScans {
                     case DRAFTS -> new Located("", Source.of(DraftFunctions.list(x)));
                     case ROLLBACK_PATH -> effect(x, () -> DraftFunctions.rollback(x, a));
                     case CREATE_DRAFT -> effect(x, () -> DraftFunctions.create(x, a));
+                    case ATTACH_DRAFT -> new Located("", DraftFunctions.preview(x,
+                            x.memos().runEffect(this, call.constant, () -> DraftFunctions.attach(x, a))));
                     case MERGE_DRAFT -> new Located("", Source.of(List
                             .of(PublishingTransaction.call(x, this, call, txn -> DraftFunctions.merge(x, a, txn)))));
                     case LABEL_COMMIT -> new Located("", Source.of(List.of(

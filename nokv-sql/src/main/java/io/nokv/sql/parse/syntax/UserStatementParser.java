@@ -160,6 +160,9 @@ final class UserStatementParser {
         }
         UserStatement.Places places = new UserStatement.Places(directories,
                 in.list(() -> directories ? in.string() : in.name()));
+        if (grants && directories && !changes && in.accept("FOR", "VERSION", "AS", "OF")) {
+            return new UserStatement.GrantRemoved(places.names(), in.string(), grantees(true));
+        }
         List<String> users = grantees(grants);
         return grants
                 ? new UserStatement.Grant(changes ? Privilege.WRITE : Privilege.READ, places, users)

@@ -204,7 +204,7 @@ final class LeafLowering {
             case SNAPSHOT_DIFF, CHANGES_AFTER -> 1_000;
             case TREE_DIFF, DRAFT_DIFF -> 1_000;
             case DRAFTS, DRAFT_CONFLICTS -> 4;
-            case ROLLBACK_PATH, CREATE_DRAFT, MERGE_DRAFT, LABEL_COMMIT, DROP_DRAFT -> 1;
+            case ROLLBACK_PATH, CREATE_DRAFT, ATTACH_DRAFT, MERGE_DRAFT, LABEL_COMMIT, DROP_DRAFT -> 1;
             case CLAIM_CHANGES -> 16;
             case STORES, TRANSACTION_LOCKS -> 4;
             case ROOT_EVENTS -> 1_000;

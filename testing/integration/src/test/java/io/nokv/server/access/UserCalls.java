@@ -139,6 +139,8 @@ final class UserCalls {
             entry("draft_conflicts", List.of("SELECT * FROM DRAFT_CONFLICTS(:directoryPath)")),
             entry("merge_draft", List.of("SELECT changes, conflicts FROM MERGE_DRAFT(:directoryPath)")),
             entry("label_commit", List.of("SELECT * FROM LABEL_COMMIT(:directoryPath, 'published')")),
+            entry("attach_draft",
+                    List.of("SELECT kind, relative_path FROM ATTACH_DRAFT(:directoryPath, :directoryPath)")),
             entry("drop_draft", List.of("SELECT draft_path FROM DROP_DRAFT(:directoryPath)")),
             entry("watch_subtree", List.of("SELECT * FROM WATCH_SUBTREE(:directoryPath, :past)")),
             entry("watch_database", List.of("SELECT * FROM WATCH_DATABASE(:directoryPath)")),

@@ -314,6 +314,7 @@ class ReasonsTest {
             for (long inode : inodes) {
                 note("RestoreMount",
                         () -> namespace.restoreMount(mount, new MountRestore.AddSchedule(inode, 0, 0, 1, "")));
+                note("AttachDraft", () -> namespace.drafts().attach(mount, inode, MISSING));
                 note("ListOwnedObjects", () -> namespace.ownedObjects(mount, inode, 0));
             }
             note("GetMount", () -> namespace.mount(mount));
