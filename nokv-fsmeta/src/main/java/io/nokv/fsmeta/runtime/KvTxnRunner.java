@@ -82,6 +82,11 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     @Override
+    public boolean syncsOnDemand() {
+        return kv instanceof LocalKv;
+    }
+
+    @Override
     public View ordered() {
         return view(kv.readerAtOrderedVersion(kv.orderedVersion()));
     }

@@ -54,6 +54,11 @@ public interface TxnRunner extends AutoCloseable {
      */
     default void awaitReplicated() {}
 
+    /** Returns whether the wait of {@link Txn#deferDurability} may be postponed, because a reader that needs the commit syncs it. */
+    default boolean syncsOnDemand() {
+        return false;
+    }
+
     /** A transaction that reads as {@link #ordered} does. */
     default Txn beginOrdered() {
         return begin();

@@ -316,10 +316,11 @@ public final class CommitSequencer {
         }
     }
 
-    /** Waits until {@code version}, which must not be ahead of the oracle, may be read. */
+    /** Waits until {@code version}, which must not be ahead of the oracle, may be read. Syncs the commits up to it, whose owners may have postponed that. */
     public void awaitReadable(Timestamp version) {
         oracle.passBy(version);
         CommitSlot last = null;
+        CommitSlot lastLogged = null;
         List<CommitSlot> left;
         Promise<Void> promise = null;
         guard.lock();
@@ -331,6 +332,7 @@ public final class CommitSequencer {
                     break;
                 }
                 last = slot;
+                lastLogged = slot.ticket == null ? lastLogged : slot;
             }
             if (last != null) {
                 promise = reachedPromise(last);
@@ -339,6 +341,10 @@ public final class CommitSequencer {
             guard.unlock();
         }
         announce(left);
+        if (lastLogged != null) {
+            awaitDurable(lastLogged);
+            advance();
+        }
         if (promise != null) {
             promise.await();
         }

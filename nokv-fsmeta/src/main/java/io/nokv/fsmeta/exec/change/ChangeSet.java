@@ -600,13 +600,23 @@ public final class ChangeSet {
 
     /** To be called once, when the transaction has ended with a known outcome. */
     public void ended() {
+        ended(CallBatch::defer);
+    }
+
+    /** Returns whether other clients may wait for this transaction, because it releases locks or space. */
+    public boolean releasesResources() {
+        return !unlocked.isEmpty() || mounts.values().stream().anyMatch(MountChanges::changesUsage);
+    }
+
+    /** Works like {@link #ended()}, and passes the wait for a commit that is not durable yet to {@code waiter}. */
+    public void ended(Consumer<Runnable> waiter) {
 
         Runnable wait = durability;
         if (wait == null) {
             numbers.end(committedAt != 0);
             return;
         }
-        CallBatch.defer(() -> {
+        waiter.accept(() -> {
             try {
                 wait.run();
             } catch (NokvException e) {

@@ -1,24 +1,36 @@
 package io.nokv.fsmeta.exec.request;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.NamespaceException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes that are answered before they are durable. Each is made on a flow of its own, which ends when the change is durable, so nothing else
- * differs from other changes. Thread-safe.
+ * differs from other changes. Commits that only open and close files are {@linkplain #postpone synced later}. Thread-safe.
  */
 public final class AsynchronousChanges {
     /** When so many are not durable yet, the next ones are answered when they are. */
     private static final int MOST_UNDER_WAY = 4_096;
 
+    /** The longest delay of a postponed sync. It equals the default of PostgreSQL's {@code wal_writer_delay}. */
+    private static final long SYNC_DELAY_NANOS = 200_000_000;
+    private static final System.Logger LOG = System.getLogger(AsynchronousChanges.class.getName());
+
     private final Scheduler scheduler;
     /** Guards what follows; memory only. */
     private final ReentrantLock lock = new ReentrantLock();
     private int underWay;
+    private List<Runnable> postponed = new ArrayList<>();
+    /** Null while nothing is postponed. */
+    private Scheduler.@Nullable Timer timer;
     /** Completed when the last one has ended; null when nobody waits for that. */
     private Promise<Void> idle;
 
@@ -41,6 +53,53 @@ public final class AsynchronousChanges {
             }
         }));
         return answer.await();
+    }
+
+    /**
+     * Runs the wait for a commit's durability later. It needs no sync if another commit has synced the log by then.
+     *
+     * @param isUrgent whether the sync starts at once
+     */
+    void postpone(Runnable wait, boolean isUrgent) {
+        boolean hasRoom = enter();
+        lock.lock();
+        try {
+            postponed.add(wait);
+            if (timer == null) {
+                timer = scheduler.after(SYNC_DELAY_NANOS, "postponed-sync", this::syncPostponed);
+            }
+        } finally {
+            lock.unlock();
+        }
+        if (!hasRoom) {
+            syncPostponed();
+        } else if (isUrgent) {
+            scheduler.execute("postponed-sync", this::syncPostponed);
+        }
+    }
+
+    private void syncPostponed() {
+        List<Runnable> waits;
+        lock.lock();
+        try {
+            waits = postponed;
+            postponed = new ArrayList<>();
+            if (timer != null) {
+                timer.cancel();
+                timer = null;
+            }
+        } finally {
+            lock.unlock();
+        }
+        for (Runnable wait : waits) {
+            try {
+                wait.run();
+            } catch (NamespaceException | NokvException e) {
+                LOG.log(System.Logger.Level.DEBUG, "cannot sync a commit; the client's next Sync reports it", e);
+            } finally {
+                leave();
+            }
+        }
     }
 
     private boolean enter() {
@@ -70,6 +129,7 @@ public final class AsynchronousChanges {
 
     /** Waits until nothing is under way. */
     public void await() {
+        syncPostponed();
         Promise<Void> over;
         lock.lock();
         try {

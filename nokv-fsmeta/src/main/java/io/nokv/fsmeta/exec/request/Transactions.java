@@ -61,7 +61,9 @@ public final class Transactions {
 
     /** The part of a client's call that a transaction is. A whole call may share the work of a {@link CallBatch}, and a short one may speculate. */
     private enum Scope {
-        PART, CALL, SHORT_CALL
+        PART, CALL, SHORT_CALL,
+        /** An asynchronous call that only opens and closes files. It starts no sync. */
+        HANDLES
     }
 
     /** The answers of a run, and the version they were given at when an earlier run gave them. */
@@ -112,20 +114,34 @@ public final class Transactions {
 
     private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id) {
         long leader = CallContext.current().asyncLeader();
+        Scope scope = steps.size() <= MAX_SPECULATIVE_STEPS ? Scope.SHORT_CALL : Scope.CALL;
         if (leader == 0 || leader == ReadViews.ALWAYS_DURABLE) {
-            return run(steps, subtree, id, null);
+            return run(steps, subtree, id, null, scope);
         }
         if (leader != asyncLeader) {
             throw new NamespaceException(Reason.VERSION_TOO_OLD,
                     "the server has restarted or failed over, so the token " + leader
                             + " for asynchronous commits is no longer valid; call Sync to get a new token");
         }
-        return asynchronous.make(early -> run(steps, subtree, id, early));
+        if (runner.syncsOnDemand() && steps.stream().allMatch(Transactions::opensOrCloses)) {
+            List<MutationResult> results = run(steps, subtree, id, null, Scope.HANDLES);
+            if (!results.isEmpty() && runner.ordered().version() < results.getFirst().version()) {
+                // An earlier commit is not in the log yet, and the caller's next read must see this one.
+                runner.viewAt(results.getFirst().version());
+            }
+            return results;
+        }
+        return asynchronous.make(early -> run(steps, subtree, id, early, scope));
+    }
+
+    private static boolean opensOrCloses(Operation step) {
+        Operation change = step instanceof MayFail(Mutation mutation) ? mutation : step;
+        return change instanceof Mutation.Open || change instanceof Mutation.Close;
     }
 
     /** @param early gets the answers before they are durable, if possible; null for nobody */
     private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id,
-            Consumer<List<MutationResult>> early) {
+            Consumer<List<MutationResult>> early, Scope scope) {
         byte[] digest = id == null ? null : RequestDigest.of(steps, subtree);
         Done<Answers> done;
         try {
@@ -134,7 +150,7 @@ public final class Transactions {
                     early == null
                             ? null
                             : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)),
-                    steps.size() <= MAX_SPECULATIVE_STEPS ? Scope.SHORT_CALL : Scope.CALL);
+                    scope);
         } catch (NamespaceException e) {
             // VERSION_TOO_OLD asks the caller to send the same request again.
             if (id == null || steps.isEmpty() || !CallContext.current().isRetry() || !e.reason().isConclusive()
@@ -214,11 +230,11 @@ public final class Transactions {
                             ? runner.beginOrdered()
                             : scope != Scope.PART && attempt == 1 ? ReadViews.beginCall(runner) : runner.begin();
             ChangeSet changes = changeSets.begin(txn);
-            if (scope != Scope.PART && CallBatch.isActive()) {
+            if (scope == Scope.HANDLES || (scope != Scope.PART && CallBatch.isActive())) {
                 changes.deferDurability();
             }
             changes.retriedOnConflict();
-            if (early != null) {
+            if (early != null || scope == Scope.HANDLES) {
                 changes.mayBeToldEarly();
             }
             boolean outcomeUnknown = false;
@@ -261,7 +277,9 @@ public final class Transactions {
                 throw e.code() == FailureCode.TOO_LARGE ? NamespaceException.of(e) : e;
             } finally {
                 txn.close();
-                if (!outcomeUnknown) {
+                if (!outcomeUnknown && scope == Scope.HANDLES) {
+                    changes.ended(wait -> asynchronous.postpone(wait, changes.releasesResources()));
+                } else if (!outcomeUnknown) {
                     changes.ended();
                 }
             }
