@@ -26,6 +26,8 @@ final class CacheWatch implements AutoCloseable {
     private final KernelMount kernel;
     private final Syncs syncs;
     private final MountSession session;
+    private final OpenFiles files;
+    private long checkedNanos = System.nanoTime();
     private int losses;
     private long restoreId;
     private final Thread thread;
@@ -33,7 +35,8 @@ final class CacheWatch implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private CacheWatch(Namespace namespace, String mount, Inodes inodes, KernelCache cache, KernelMount kernel,
-            Syncs syncs, MountSession session) {
+            Syncs syncs, MountSession session, OpenFiles files) {
+        this.files = files;
         this.session = session;
         this.restoreId = session.current().restoreId();
         this.namespace = namespace;
@@ -48,8 +51,8 @@ final class CacheWatch implements AutoCloseable {
 
     /** Hears of every change from now on. */
     static CacheWatch start(Namespace namespace, String mount, Inodes inodes, KernelCache cache, KernelMount kernel,
-            Syncs syncs, MountSession session) {
-        CacheWatch started = new CacheWatch(namespace, mount, inodes, cache, kernel, syncs, session);
+            Syncs syncs, MountSession session, OpenFiles files) {
+        CacheWatch started = new CacheWatch(namespace, mount, inodes, cache, kernel, syncs, session, files);
         started.thread.start();
         return started;
     }
@@ -86,11 +89,15 @@ final class CacheWatch implements AutoCloseable {
             }
         }
         inodes.passed(events.getLast().version());
+        if (System.nanoTime() - checkedNanos >= TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
+            forgetWhatIsLost();
+        }
     }
 
     /** A server that has restarted may not have the last changes, and nobody tells of what did not happen. */
     private void forgetWhatIsLost() {
-        syncs.sync();
+        checkedNanos = System.nanoTime();
+        files.confirm();
         if (syncs.losses() != losses || session.current().restoreId() != restoreId) {
             losses = syncs.losses();
             session.renew();
@@ -122,7 +129,7 @@ final class CacheWatch implements AutoCloseable {
             inodes.attributes(event.inode()); // Appends go to the cached size.
         }
         if (node.known().type() == FileType.FILE) {
-            cache.advance(node, event.version());
+            cache.advanceUnlessStalled(node, event.version());
         } else {
             kernel.forgetInode(event.inode(), event.kind() == WatchEvent.Kind.CHANGED);
         }

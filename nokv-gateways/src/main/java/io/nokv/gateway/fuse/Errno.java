@@ -2,6 +2,7 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.gateway.GatewayMetrics;
 
 /** The numbers of Linux for what went wrong. */
 final class Errno {
@@ -46,6 +47,21 @@ final class Errno {
             super("errno " + errno, null, false, false);
             this.errno = errno;
         }
+    }
+
+    /** Returns the label of an errno in metrics. Errors that programs provoke in normal operation share one. */
+    static String outcome(int errno) {
+        return switch (errno) {
+            case 0 -> GatewayMetrics.OK;
+            case EIO -> "EIO";
+            case EINTR -> "EINTR";
+            case EACCES -> "EACCES";
+            case ENOSPC -> "ENOSPC";
+            case EDQUOT -> "EDQUOT";
+            case EROFS -> "EROFS";
+            case ESTALE -> "ESTALE";
+            default -> "rejected";
+        };
     }
 
     static int of(NamespaceException e) {

@@ -4,23 +4,15 @@ import io.nokv.content.ContentReader;
 import io.nokv.content.MountContents;
 import io.nokv.content.PendingWrites;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.CallContext;
-import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
-import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
-import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RequestId;
-import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.Stat;
-import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -35,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,13 +48,14 @@ final class FileData {
     private final Inodes inodes;
     private final KernelCache cache;
     private final MountSession session;
-    private final LongSupplier clockNanos;
+    private final FileCommits commits;
     /** The files with pending writes, by inode. */
     private final Map<Long, Node> dirty = new ConcurrentHashMap<>();
+    private final AtomicLong dropped = new AtomicLong();
 
     FileData(Namespace asynchronous, String mount, MountContents contents, Inodes inodes, KernelCache cache,
             MountSession session, LongSupplier clockNanos) {
-        this.clockNanos = clockNanos;
+        this.commits = new FileCommits(contents, inodes, session, clockNanos);
         this.mount = mount;
         this.contents = contents;
         this.readable = contents.using(asynchronous);
@@ -93,8 +87,9 @@ final class FileData {
     /** Starts to read the content references of a file whose pages the kernel lacks. That call then overlaps with the one that opens the file. */
     void prefetch(Node node, Executor executor) {
         Attributes known = node.known();
+        boolean isFirst = !node.wasOpened();
         FileState file = node.file();
-        if (known.size() > 0 && file.cachedVersion.get() < known.version()) {
+        if (known.size() > 0 && (isFirst || file.cachedVersion.get() < known.version())) {
             file.prefetched.set(CompletableFuture.supplyAsync(() -> readable.namespace().stat(mount,
                     EntryPath.ofInode(node.inode()), Set.of(Stat.Part.CONTENT), 0), executor));
         }
@@ -134,7 +129,8 @@ final class FileData {
     }
 
     /** @param appends whether the bytes belong at the end of the file. The kernel's offset misses what other clients have appended */
-    void write(Node node, long handleNumber, ByteBuffer bytes, long offset, boolean appends) throws IOException {
+    void write(Node node, long handleNumber, ByteBuffer bytes, long offset, boolean appends, PendingReply reply)
+            throws IOException {
         FileState file = node.file();
         FileState.Handle handle = file.handle(handleNumber);
         limitMemory();
@@ -145,8 +141,12 @@ final class FileData {
             }
             requireNoError(file, handle);
             WriteBatch pending = file.pending;
-            if (pending == null) {
+            if (pending == null && node.known().size() > 0) {
                 requireExtents(node);
+            }
+            handle.hasWritten = true; // The release of a killed writer must wait for these bytes.
+            beginChange(node, reply);
+            if (pending == null) {
                 pending = new WriteBatch(contents.pendingWrites(node.inode()), handle.restoreId,
                         node.known().size() == 0);
                 file.pending = pending;
@@ -156,13 +156,18 @@ final class FileData {
             int length = bytes.remaining();
             pending.writes.write(bytes, at);
             node.written(at + length);
-            handle.hasWritten = true;
             if (at != offset) {
                 cache.discard(node);
             }
         } finally {
             file.lock.writeLock().unlock();
         }
+    }
+
+    /** Marks the point from which a request changes the file. The caller holds the file's write lock. */
+    void beginChange(Node node, PendingReply reply) {
+        reply.enter(PendingReply.Stage.KILLABLE);
+        reply.ifAbandoned(() -> cache.discard(node));
     }
 
     /** Commits the writes of any files while there are too many. The caller must hold no file's lock. */
@@ -192,7 +197,7 @@ final class FileData {
         file.lock.writeLock().lock();
         try {
             if (file.pending != null) {
-                commit(node, file.pending);
+                commit(node, file.pending, null);
             }
         } catch (IOException | NamespaceException | Errno.Refusal e) {
             int errno = Errno.ofOpenFile(e);
@@ -206,6 +211,14 @@ final class FileData {
         } finally {
             file.lock.writeLock().unlock();
         }
+    }
+
+    long dirtyFiles() {
+        return dirty.size();
+    }
+
+    long droppedBatches() {
+        return dropped.get();
     }
 
     boolean hasPendingWrites() {
@@ -248,6 +261,7 @@ final class FileData {
 
     private void drop(Node node, int errno, String reason) {
         FileState file = node.file();
+        dropped.incrementAndGet();
         LOG.log(Level.WARNING, "dropped the pending writes of inode " + node.inode() + ": " + reason);
         file.handles.values().stream().filter(handle -> handle.hasWritten).forEach(handle -> handle.error = errno);
         file.handles.values().forEach(handle -> handle.syncError.set(errno));
@@ -269,90 +283,17 @@ final class FileData {
         }
     }
 
-    private void commit(Node node, WriteBatch batch) throws IOException {
+    private void commit(Node node, WriteBatch batch, Mutation.@Nullable SetAttr attributes) throws IOException {
         if (batch.writes.end() == 0) {
             endBatch(node, null); // The only write was empty.
             return;
         }
-        Attributes committed;
-        try {
-            committed = send(node, batch);
-        } catch (NamespaceException e) {
-            if (RetryPolicy.isTemporary(e.reason())) {
-                throw e;
-            }
-            batch.commit = null;
-            if (e.reason() == Reason.BLOB_NOT_FOUND) {
-                batch.writes.unseal(); // The lease has expired during an outage, or a restore has undone it.
-            } else if (e.reason() != Reason.SESSION_NOT_FOUND) {
-                throw e;
-            }
-            session.renew();
-            committed = send(node, batch);
-        }
+        Attributes committed = commits.commit(node, batch, attributes);
         batch.writes.committed();
         endBatch(node, committed);
         if (!batch.isFirst) {
             contents.compactLater(node.inode());
         }
-    }
-
-    private Attributes send(Node node, WriteBatch batch) throws IOException {
-        FileState file = node.file();
-        WriteBatch.FirstAttempt first = batch.firstAttempt;
-        if (first != null && !batch.isLate
-                && clockNanos.getAsLong() - first.nanos() >= RequestId.RETRY_WINDOW.toNanos()) {
-            // The request id no longer prevents a second application, which would overwrite what other clients have written since the first.
-            batch.isLate = true;
-            batch.commit = null;
-        }
-        WriteBatch.Commit commit = batch.commit;
-        CallContext context = commit == null ? CallContext.current() : CallContext.current().asRetry();
-        if (commit == null) {
-            Session current = session.current();
-            if (current.restoreId() != batch.restoreId) {
-                throw new Errno.Refusal(Errno.ESTALE);
-            }
-            List<Extent> extents = batch.writes.seal();
-            long time = node.known().mtimeNs();
-            // Fencing: the open fails if the session has ended, and with it the locks. A restore ends all sessions.
-            commit = new WriteBatch.Commit(NamespaceClient.newRequestId(), current,
-                    List.of(new Mutation.Open(mount, node.inode(), file.owners.isEmpty() ? current.id() : file.session),
-                            new Mutation.WriteContent(mount, node.inode(), new ContentChange.Write(extents), time),
-                            new Mutation.SetAttr(mount, node.inode(), null, null, null, null, null, null, time)));
-            batch.commit = commit;
-        }
-        List<Operation> steps = new ArrayList<>(commit.steps());
-        RequestId id = commit.id();
-        if (first == null) {
-            batch.firstAttempt = new WriteBatch.FirstAttempt(clockNanos.getAsLong(), node.known().version());
-        } else if (batch.isLate) {
-            // The cached version is 0 after a crash of the server. No file has version 1 either.
-            steps.addFirst(new Query.Require(mount,
-                    Condition.version(Math.max(1, first.version())).of(EntryPath.ofInode(node.inode()))));
-        }
-        Attributes committed = context.call(() -> change(node, steps, true, id));
-        if (file.owners.isEmpty()) {
-            file.session = commit.session().id();
-        }
-        return committed;
-    }
-
-    /** Commits changes that the kernel's caches already contain, and returns the new attributes. The caller holds the file's write lock. */
-    private Attributes change(Node node, List<Operation> changes, boolean changesBytes, @Nullable RequestId id) {
-        List<Operation> steps = new ArrayList<>();
-        steps.add(new Query.GetAttr(mount, node.inode()));
-        steps.addAll(changes);
-        List<MutationResult> results = inodes.transact(steps, id);
-        long before = results.getFirst().entry().attributes().version();
-        Attributes after = results.getLast().entry().attributes();
-        FileState file = node.file();
-        // The caches stay valid unless another client has changed the file since they were filled.
-        file.cachedVersion.updateAndGet(cached -> cached >= before ? Math.max(cached, after.version()) : cached);
-        if (changesBytes || file.extentsVersion == before) {
-            file.extentsVersion = after.version();
-        }
-        return after;
     }
 
     /** Makes the bytes of a file durable and visible to other clients, as fsync(2) does. */
@@ -381,13 +322,51 @@ final class FileData {
     }
 
     /** Changes attributes after the pending writes, and returns the result. A new size truncates or extends the content. */
-    Attributes set(Node node, Mutation.SetAttr change) throws IOException {
+    Attributes set(Node node, Mutation.SetAttr change, PendingReply reply) throws IOException {
+        if (node.isUnchangedBy(change)) {
+            Attributes current = inodes.attributes(node.inode());
+            if (node.isUnchangedBy(change)) {
+                return current;
+            }
+        }
+        Attributes changed = commitAttributes(node, change, reply);
+        node.changedHere(changed);
+        return changed;
+    }
+
+    /** Commits attributes together with the pending writes. Returns false if they must be committed separately, which shows whose error it is. */
+    private boolean commitWithWrites(Node node, Mutation.SetAttr change) throws IOException {
+        WriteBatch batch = node.file().pending;
+        if (batch == null || batch.firstAttempt != null || batch.writes.end() == 0 || change.size() != null) {
+            return false;
+        }
+        try {
+            commit(node, batch, change);
+            return true;
+        } catch (NamespaceException e) {
+            if (RetryPolicy.isTemporary(e.reason())) {
+                throw e;
+            }
+        } catch (IOException | Errno.Refusal e) {
+            if (Errno.of(e) == Errno.EIO) {
+                throw e;
+            }
+        }
+        return false;
+    }
+
+    private Attributes commitAttributes(Node node, Mutation.SetAttr change, PendingReply reply) throws IOException {
         if (node.known().type() != FileType.FILE || (!node.wasOpened() && change.size() == null)) {
+            reply.enter(PendingReply.Stage.CHANGING);
             return node.saw(inodes.apply(change).entry().attributes());
         }
         FileState file = node.file();
         file.lock.writeLock().lock();
         try {
+            beginChange(node, reply);
+            if (commitWithWrites(node, change)) {
+                return node.known();
+            }
             flush(node);
             List<Operation> steps = new ArrayList<>();
             Long size = change.size();
@@ -399,7 +378,7 @@ final class FileData {
             }
             steps.add(change);
             boolean cuts = size != null && size > 0 && size < node.known().size();
-            Attributes changed = node.saw(change(node, steps, size != null, null));
+            Attributes changed = node.saw(commits.change(node, steps, size != null, null));
             if (size != null) {
                 node.extendedTo(size);
             }
@@ -417,11 +396,11 @@ final class FileData {
      *
      * @param modeBits whether the set-user-ID and set-group-ID bits are removed too; not when root writes
      */
-    void dropPrivileges(Node node, boolean modeBits) throws IOException {
+    void dropPrivileges(Node node, boolean modeBits, PendingReply reply) throws IOException {
         int mode = node.known().mode();
         if (modeBits && Node.withoutPrivileges(mode) != mode) {
             set(node, new Mutation.SetAttr(mount, node.inode(), Node.withoutPrivileges(mode), null, null, null, null,
-                    null, null));
+                    null, null), reply);
         }
         if (node.mayBeCapable()) {
             node.mayBeCapable(false);

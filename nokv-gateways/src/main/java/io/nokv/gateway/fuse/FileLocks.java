@@ -33,20 +33,17 @@ final class FileLocks {
     private final Inodes inodes;
     private final OpenFiles files;
     private final FileData data;
-    private final KernelMount kernel;
     private final KernelCache cache;
 
     /** The requests that wait for a lock and were not interrupted. */
     private final Set<Long> waiting = ConcurrentHashMap.newKeySet();
 
-    FileLocks(Namespace namespace, String mount, Inodes inodes, OpenFiles files, FileData data, KernelMount kernel,
-            KernelCache cache) {
+    FileLocks(Namespace namespace, String mount, Inodes inodes, OpenFiles files, FileData data, KernelCache cache) {
         this.namespace = namespace;
         this.mount = mount;
         this.inodes = inodes;
         this.files = files;
         this.data = data;
-        this.kernel = kernel;
         this.cache = cache;
     }
 
@@ -81,39 +78,42 @@ final class FileLocks {
         }
     }
 
-    /** Replies from another thread, because the request threads must stay free for the program that holds the lock. */
     void set(Request r, boolean waits) {
         long request = r.unique();
         Wanted wanted = parse(r);
         waiting.add(request);
-        kernel.answerLater(r, _ -> {
-            try {
-                set(wanted, waits, request);
-            } finally {
-                waiting.remove(request);
-            }
-        });
+        r.reply().detach();
+        try {
+            set(wanted, waits, r.reply());
+        } finally {
+            waiting.remove(request);
+        }
     }
 
-    private void set(Wanted wanted, boolean waits, long request) {
+    private void set(Wanted wanted, boolean waits, PendingReply reply) {
         Node node = wanted.node;
+        reply.enter(PendingReply.Stage.KILLABLE);
         data.flush(node);
         if (wanted.type == FileLock.Type.NONE) {
+            reply.enter(PendingReply.Stage.UNINTERRUPTIBLE);
             unlock(wanted.in(node.file().session));
             return;
         }
         long session = files.requireBound(node);
+        // A lock that was granted after the end of its owner would never be released.
+        reply.enter(PendingReply.Stage.UNINTERRUPTIBLE);
         // Recorded before the request for a release that is in flight, and after it for a close during the wait.
         record(wanted);
         LockResult.Outcome outcome;
         do {
             outcome = namespace.setLock(mount, wanted.in(session), waits ? WAIT_MILLIS : 0).outcome();
-        } while (outcome == LockResult.Outcome.HELD && waits && waiting.contains(request));
+        } while (outcome == LockResult.Outcome.HELD && waits && waiting.contains(reply.unique));
         switch (outcome) {
             case HELD -> throw new Errno.Refusal(waits ? Errno.EINTR : Errno.EAGAIN);
             case DEADLOCK -> throw new Errno.Refusal(Errno.EDEADLK);
             case GRANTED -> {
                 record(wanted);
+                reply.enter(PendingReply.Stage.KILLABLE);
                 inodes.attributes(node.inode());
                 cache.refresh(node, data::readCurrent);
             }
@@ -131,12 +131,16 @@ final class FileLocks {
         waiting.remove(request);
     }
 
-    /** Releases the fcntl(2) locks of a process that has closed one descriptor of the file. */
-    void closed(Node node, long process) {
+    /** Runs the close of a descriptor, and releases the fcntl(2) locks that its process had before. If that is killed meanwhile, another may reuse its id. */
+    void closing(Node node, long process, Runnable close) {
         FileState.Owner owner = new FileState.Owner(FileLock.Kind.POSIX, process);
         FileState.Holder holder = node.file().owners.get(owner);
-        if (holder != null) {
-            release(node, owner, holder);
+        try {
+            close.run();
+        } finally {
+            if (holder != null) {
+                release(node, owner, holder);
+            }
         }
     }
 

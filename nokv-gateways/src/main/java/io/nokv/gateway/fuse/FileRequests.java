@@ -44,10 +44,7 @@ final class FileRequests implements KernelMount.FileSystem {
 
     private boolean dispatch(Request r) throws IOException {
         switch (r.opcode()) {
-            case Protocol.OPEN -> {
-                open(r);
-                return false;
-            }
+            case Protocol.OPEN -> open(r);
             case Protocol.READ -> {
                 long handle = r.nextLong();
                 long offset = r.nextLong();
@@ -59,10 +56,7 @@ final class FileRequests implements KernelMount.FileSystem {
             case Protocol.FSYNC -> data.sync(inodes.get(r.inode()), r.nextLong());
             case Protocol.RELEASE -> release(r);
             case Protocol.GETLK -> locks.get(r);
-            case Protocol.SETLK, Protocol.SETLKW -> {
-                locks.set(r, r.opcode() == Protocol.SETLKW);
-                return false;
-            }
+            case Protocol.SETLK, Protocol.SETLKW -> locks.set(r, r.opcode() == Protocol.SETLKW);
             case Protocol.INTERRUPT -> {
                 locks.interrupt(r.nextLong());
                 return false;
@@ -74,6 +68,11 @@ final class FileRequests implements KernelMount.FileSystem {
 
     void create(Request r, Mutation.Create create, int flags, Duration nameCache) {
         OpenFiles.Created created = files.create(create, (flags & O_ACCMODE) != O_WRONLY);
+        Node node = inodes.get(created.attributes().inode());
+        r.reply().ifAbandoned(() -> {
+            files.release(node, created.handle());
+            inodes.forget(node.inode(), 1);
+        });
         ByteBuffer out = r.answer();
         Request.putEntry(out, created.attributes(), nameCache);
         putOpened(out, created.handle());
@@ -81,34 +80,39 @@ final class FileRequests implements KernelMount.FileSystem {
 
     /** Provides close-to-open consistency: the kernel's caches are dropped before the reply if the file has changed. */
     private void open(Request r) {
-        Node node = inodes.get(r.inode());
+        Node node = inodes.pin(r);
         int access = r.nextInt() & O_ACCMODE;
         boolean writes = access != 0;
         if (!writes) {
             data.prefetch(node, kernel::runLater);
         }
-        kernel.answerLater(r, out -> {
-            long handle = files.open(node, access != O_WRONLY, writes);
-            cache.refresh(node, data::readCurrent);
-            putOpened(out, handle);
-        });
+        r.reply().detach();
+        long handle = files.open(node, access != O_WRONLY, writes);
+        r.reply().ifAbandoned(() -> files.release(node, handle));
+        cache.refresh(node, data::readCurrent);
+        putOpened(r.answer(), handle);
     }
 
     /**
-     * Takes over a request whose reply has the attributes of a file that has grown under its readers.
+     * Prepares the kernel for a reply with the attributes of a file that may have grown under its readers.
      *
-     * @return false if the caller can reply at once
+     * @return whether it has grown. The watch then does not wait for the reply, so the kernel must not cache its name
      */
-    boolean deferIfGrown(Request r, Attributes attributes, KernelMount.Deferred reply) {
+    boolean refreshIfGrown(Request r, Attributes attributes) {
         Node node = inodes.get(attributes.inode());
         if (!node.hasGrownUnderReaders()) {
             return false;
         }
-        kernel.answerLater(r, out -> {
-            cache.refresh(node, data::readCurrent);
-            reply.answer(out);
-        });
+        r.reply().detach();
+        if (r.opcode() == Protocol.LINK) {
+            r.reply().enter(PendingReply.Stage.KILLABLE); // Other requests must not wait for the blob store.
+        }
+        cache.refresh(node, data::readCurrent);
         return true;
+    }
+
+    void unlinked(long inode, boolean inodeRemoved) {
+        files.unlinked(inode, inodeRemoved);
     }
 
     private static void putOpened(ByteBuffer out, long handle) {
@@ -124,9 +128,13 @@ final class FileRequests implements KernelMount.FileSystem {
         int openFlags = r.nextInt();
         r.skip(4);
         Node node = inodes.get(r.inode());
-        data.dropPrivileges(node, (flags & Protocol.WRITE_KILL_SUIDGID) != 0);
-        data.write(node, handle, r.next(size), offset,
-                (openFlags & O_APPEND) != 0 && (flags & Protocol.WRITE_CACHE) == 0);
+        boolean isWriteBack = (flags & Protocol.WRITE_CACHE) != 0;
+        if (isWriteBack) {
+            r.reply().ignoreSignals(); // The kernel would drop the dirty pages.
+        }
+        r.reply().enter(PendingReply.Stage.REPEATABLE);
+        data.dropPrivileges(node, (flags & Protocol.WRITE_KILL_SUIDGID) != 0, r.reply());
+        data.write(node, handle, r.next(size), offset, (openFlags & O_APPEND) != 0 && !isWriteBack, r.reply());
         if ((openFlags & O_DSYNC) != 0) {
             data.sync(node, handle);
         }
@@ -138,16 +146,13 @@ final class FileRequests implements KernelMount.FileSystem {
         r.skip(8);
         long process = r.nextLong();
         Node node = inodes.get(r.inode());
-        try {
-            data.close(node, handle);
-        } finally {
-            locks.closed(node, process);
-        }
+        locks.closing(node, process, () -> data.close(node, handle));
     }
 
     private void release(Request r) {
         long handle = r.nextLong();
-        Node node = inodes.get(r.inode());
+        Node node = inodes.pin(r);
+        r.reply().enter(PendingReply.Stage.BACKGROUND);
         try {
             if (node.file().handle(handle).hasWritten) {
                 data.flushOrDrop(node); // Pages can be written through a mapping after the last close.

@@ -4,6 +4,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.RetryingNamespace;
 import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
@@ -16,6 +17,14 @@ import java.util.function.LongSupplier;
 
 /** A directory of a namespace, mounted as a file system. Thread-safe. */
 public final class FuseMount implements AutoCloseable {
+    /**
+     * The settings of a file system.
+     *
+     * @param nameCache how long the kernel may use a name without looking it up again
+     * @param isReadOnly whether the kernel rejects changes even if the user may make them
+     */
+    public record Options(Duration nameCache, boolean isReadOnly, GatewayMetrics metrics) {}
+
     /** The interval at which the writes to files that stay open are committed. */
     private static final Duration WRITE_BACK = Duration.ofSeconds(30);
 
@@ -53,11 +62,18 @@ public final class FuseMount implements AutoCloseable {
      */
     public static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root,
             MountContents contents, Path mountPoint, Duration nameCache) throws IOException {
-        return mount(durable, stopRetries, mount, root, contents, mountPoint, nameCache, System::nanoTime);
+        return mount(durable, stopRetries, mount, root, contents, mountPoint,
+                new Options(nameCache, false, GatewayMetrics.NONE));
+    }
+
+    /** Works like {@link #mount(Namespace, Runnable, String, long, MountContents, Path, Duration)}, with all options. */
+    public static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root,
+            MountContents contents, Path mountPoint, Options options) throws IOException {
+        return mount(durable, stopRetries, mount, root, contents, mountPoint, options, System::nanoTime);
     }
 
     static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root, MountContents contents,
-            Path mountPoint, Duration nameCache, LongSupplier clockNanos) throws IOException {
+            Path mountPoint, Options options, LongSupplier clockNanos) throws IOException {
         Namespace namespace = AsynchronousCommits.of(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
@@ -65,22 +81,30 @@ public final class FuseMount implements AutoCloseable {
             MountSession session = new MountSession(durable, mount, inodes::doubt);
             parts.push(session::close);
             Syncs syncs = new Syncs(namespace, mount);
-            KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, session.isReadOnly());
+            DelayedCloses closes = new DelayedCloses(namespace, mount, inodes, syncs);
+            parts.push(closes::close);
+            boolean isReadOnly = options.isReadOnly || session.isReadOnly();
+            KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, isReadOnly);
             try {
                 KernelCache cache = new KernelCache(kernel);
                 FileData data = new FileData(namespace, mount, contents, inodes, cache, session, clockNanos);
-                OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs);
-                FileLocks locks = new FileLocks(durable, mount, inodes, files, data, kernel, cache);
-                parts.push(CacheWatch.start(namespace, mount, inodes, cache, kernel, syncs, session)::close);
+                OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs, closes);
+                FileLocks locks = new FileLocks(durable, mount, inodes, files, data, cache);
+                parts.push(CacheWatch.start(namespace, mount, inodes, cache, kernel, syncs, session, files)::close);
                 parts.push(stopRetries);
                 parts.push(() -> inodes.open().forEach(data::flushOrDrop));
                 contents.repeat("write back the open files", WRITE_BACK, files::writeBack);
+                GatewayMetrics metrics = options.metrics;
+                metrics.gauge("inodes", "Inodes that the kernel has cached.", inodes::count);
+                metrics.gauge("dirty_files", "Files with writes that are not committed yet.", data::dirtyFiles);
+                metrics.counter("dropped_writes", "Times that the uncommitted writes of a file were dropped.",
+                        data::droppedBatches);
                 kernel.serve(new NamespaceFiles(namespace, mount, contents, inodes,
-                        new FileRequests(inodes, files, data, locks, kernel, cache), data, nameCache));
+                        new FileRequests(inodes, files, data, locks, kernel, cache), data, options.nameCache), metrics);
             } finally {
                 parts.push(kernel::close);
             }
-            return new FuseMount(kernel, parts, session.isReadOnly());
+            return new FuseMount(kernel, parts, isReadOnly);
         } catch (IOException | RuntimeException e) {
             parts.forEach(Runnable::run);
             throw e;
@@ -94,11 +118,17 @@ public final class FuseMount implements AutoCloseable {
      */
     public static FuseMount mount(Namespace namespace, Runnable stopRetries, ServedSnapshot snapshot,
             MountContents contents, Path mountPoint) throws IOException {
+        return mount(namespace, stopRetries, snapshot, contents, mountPoint, GatewayMetrics.NONE);
+    }
+
+    /** Mounts a snapshot, and reports its requests to {@code metrics}. */
+    public static FuseMount mount(Namespace namespace, Runnable stopRetries, ServedSnapshot snapshot,
+            MountContents contents, Path mountPoint, GatewayMetrics metrics) throws IOException {
         SnapshotLease lease = new SnapshotLease(namespace, snapshot);
         SnapshotFiles files = new SnapshotFiles(namespace, snapshot, contents, lease);
         KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + snapshot.mount() + "@" + snapshot.version(),
                 snapshot.root().inode(), true);
-        kernel.serve(files);
+        kernel.serve(files, metrics);
         lease.start(ServedSnapshot.CHECK_INTERVAL, () -> files.invalidate(kernel));
         return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);
     }

@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
@@ -19,13 +20,17 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class Inodes {
     static final XattrName CAPABILITY = XattrName.of("security.capability");
 
-    private record Known(Node node, long lookups) {}
+    /** The memory of an inode whose file has been opened. */
+    private static final int INODE_BYTES = 1_024;
+
+    record Known(Node node, long lookups) {}
 
     private final Namespace durable;
     private final Namespace namespace;
     private final long root;
     private final String mount;
     private final Map<Long, Known> known = new ConcurrentHashMap<>();
+    final InodeLimit<Known> limit = new InodeLimit<>(known, INODE_BYTES, k -> k.node.isOpen() ? null : k.node.entry());
 
     /** Versions of changes made here, whose events are still to come. */
     private final ConcurrentSkipListSet<Long> changes = new ConcurrentSkipListSet<>();
@@ -40,7 +45,7 @@ final class Inodes {
         this.root = root;
         this.namespace = namespace;
         this.mount = mount;
-        remember(namespace.getAttr(mount, root, 0));
+        remember(new Entry(root, null, namespace.getAttr(mount, root, 0)));
     }
 
     long root() {
@@ -50,10 +55,27 @@ final class Inodes {
     // ---- what the kernel knows ----------------------------------------------------------------------------------
 
     /** The kernel is about to be told of the inode once more. */
-    Attributes remember(Attributes fresh) {
-        return known.compute(fresh.inode(), (inode, before) -> before == null
-                ? new Known(new Node(fresh), 1)
-                : new Known(before.node, before.lookups + 1)).node.saw(fresh);
+    Attributes remember(Entry fresh) {
+        Node node = known.compute(fresh.inode(), (inode, before) -> before == null
+                ? new Known(new Node(fresh.attributes()), 1)
+                : new Known(before.node, before.lookups + 1)).node;
+        node.named(fresh.parent(), fresh.name());
+        return node.saw(fresh.attributes());
+    }
+
+    /** Returns the node of a request, and keeps it until the work ends. The kernel may forget it earlier if the request is abandoned. */
+    Node pin(Request r) {
+        long inode = r.inode();
+        Known pinned = known.computeIfPresent(inode, (_, before) -> new Known(before.node, before.lookups + 1));
+        if (pinned == null) {
+            throw new Errno.Refusal(Errno.ESTALE);
+        }
+        r.reply().atEnd(() -> forget(inode, 1));
+        return pinned.node;
+    }
+
+    long count() {
+        return known.size();
     }
 
     /** The kernel has forgotten what it was told so often. */
@@ -119,10 +141,12 @@ final class Inodes {
         }
     }
 
-    /** Makes a change that the watch need not tell the kernel of. Opening and closing a file do not wait for the disk. */
+    /** Makes a change that the watch need not tell the kernel of. Opening a file does not wait for the disk, and has no event. */
     MutationResult apply(Mutation mutation) {
-        boolean isOfHandle = mutation instanceof Mutation.Open || mutation instanceof Mutation.Close;
-        MutationResult result = (isOfHandle ? namespace : durable).apply(mutation, null);
+        if (mutation instanceof Mutation.Open) {
+            return namespace.apply(mutation, null);
+        }
+        MutationResult result = durable.apply(mutation, null);
         changes.add(result.version());
         return result;
     }

@@ -4,6 +4,9 @@ import io.nokv.fsmeta.api.NamespaceException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The invalidation of the pages and attributes that the kernel has cached of a file. Thread-safe.
@@ -22,19 +25,39 @@ final class KernelCache {
 
     private static final Logger LOG = System.getLogger(KernelCache.class.getName());
 
+    private static final long STALL_MILLIS = 1_000;
+
     private final KernelMount kernel;
+    /** The versions to which files are being advanced in the background. */
+    private final Map<Node, Long> advancing = new ConcurrentHashMap<>();
 
     KernelCache(KernelMount kernel) {
         this.kernel = kernel;
     }
 
-    /** Returns when the kernel caches nothing older than {@code version}. It waits for reads and writes, so a request thread must not call it. */
-    void advance(Node node, long version) {
+    /** Returns when the kernel caches nothing older than {@code version}. It waits for reads and writes. */
+    private void advance(Node node, long version) {
         FileState file = node.file();
         synchronized (file.cacheLock) {
             if (version > file.cachedVersion.get()) {
                 invalidate(node);
             }
+        }
+    }
+
+    /** Drops what is older than {@code version}. If a read of the file hangs, that continues in the background, so it does not delay other files. */
+    void advanceUnlessStalled(Node node, long version) {
+        if (!node.isOpen()) {
+            advance(node, version);
+        } else if (advancing.put(node, version) == null) {
+            CompletableFuture<Void> done = CompletableFuture.runAsync(() -> {
+                long wanted;
+                do {
+                    wanted = advancing.getOrDefault(node, version);
+                    advance(node, wanted);
+                } while (!advancing.remove(node, wanted));
+            }, kernel::runLater);
+            Waits.atMost(done, STALL_MILLIS);
         }
     }
 
@@ -45,7 +68,7 @@ final class KernelCache {
         node.file().cachedVersion.accumulateAndGet(version, Math::max);
     }
 
-    /** Advances to the cached attributes, and passes the size of a grown file to the kernel. A request thread must not call it. */
+    /** Advances to the cached attributes, and passes the size of a grown file to the kernel. The caller must not hold the file's lock. */
     void refresh(Node node, Reader reader) {
         synchronized (node.file().cacheLock) {
             long size = node.hasGrownUnderReaders() ? node.grownSize() : 0;

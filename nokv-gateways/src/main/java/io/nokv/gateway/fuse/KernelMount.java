@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.content.MissingBytesException;
+import io.nokv.gateway.GatewayMetrics;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -11,12 +12,13 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -32,24 +34,19 @@ final class KernelMount implements AutoCloseable {
             return 0;
         }
 
-        /** Returns the limit up to which threads are added while all are busy. */
-        default int maxThreads() {
-            return threads();
-        }
-
-        /** Returns the number of requests that are served at once from the start. */
+        /** Returns the limit on the kernel's background requests such as read-ahead. */
         default int threads() {
             return THREADS;
         }
-    }
 
-    /** The work for a request that is answered on another thread. It puts the body of the reply, or throws. */
-    interface Deferred {
-        void answer(ByteBuffer out) throws IOException;
+        /** Asks the kernel to forget inodes if they use too much memory. Called regularly, by one thread at a time. */
+        default void limitInodes(KernelMount kernel) {}
     }
 
     private static final Logger LOG = System.getLogger(KernelMount.class.getName());
     private static final int THREADS = 32;
+    private static final int NO_REPLY = -1;
+    private static final long CHECK_MILLIS = 200;
     private static final int PAGE_BYTES = 4_096;
     private static final int MOST_PAGES = 64;
     private static final int BUFFER_BYTES = MOST_PAGES * PAGE_BYTES + PAGE_BYTES;
@@ -75,12 +72,15 @@ final class KernelMount implements AutoCloseable {
     private final long root;
     /** On a read-only mount, the kernel keeps the locks itself. */
     private final boolean isReadOnly;
-    private final Rounds rounds = new Rounds();
-    private final List<Thread> threads = new CopyOnWriteArrayList<>();
-    private final AtomicInteger busyThreads = new AtomicInteger();
+    private final PendingReplies replies = new PendingReplies();
+    /** Each request has a thread of its own, so it may wait for the blob store or for later requests. */
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger idleThreads = new AtomicInteger();
     /** Platform threads, because an invalidation blocks in the kernel. */
     private final ExecutorService deferred = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-deferred-", 0).factory());
+    private final ScheduledExecutorService checks = Executors.newScheduledThreadPool(2,
+            Thread.ofPlatform().daemon().name("fuse-check-", 0).factory());
 
     /** Somebody has unmounted it. */
     private volatile boolean unmounted;
@@ -141,33 +141,49 @@ final class KernelMount implements AutoCloseable {
         }
     }
 
-    void serve(FileSystem files) {
-        for (int i = 0; i < files.threads(); i++) {
-            addThread(files);
-        }
+    void serve(FileSystem files, GatewayMetrics metrics) {
+        metrics.gauge("requests_in_flight", "Requests of the kernel that are being served.", replies::count);
+        metrics.gauge("stalled_requests", "Requests that have been in flight for more than a second.",
+                replies::stalledCount);
+        addThread(files, metrics);
+        repeat(() -> replies.abandonSignalled(
+                reply -> send(out -> out.putInt(4, -Errno.EINTR).putLong(8, reply.unique))));
+        repeat(() -> files.limitInodes(this));
     }
 
-    private void addThread(FileSystem files) {
-        synchronized (threads) {
-            if (threads.size() < files.maxThreads()) {
-                threads.add(
-                        Thread.ofPlatform().daemon().name("fuse-" + threads.size()).start(() -> answerRequests(files)));
+    private void repeat(Runnable check) {
+        var _ = checks.scheduleWithFixedDelay(() -> {
+            try {
+                check.run();
+            } catch (RuntimeException e) {
+                LOG.log(Level.WARNING, "a periodic check of the mount failed; will retry", e);
+            }
+        }, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void addThread(FileSystem files, GatewayMetrics metrics) {
+        Thread thread = Thread.ofPlatform().daemon().name("fuse-request")
+                .unstarted(() -> answerRequests(files, metrics));
+        idleThreads.incrementAndGet();
+        threads.add(thread);
+        thread.start();
+    }
+
+    /** Waits until the file system is unmounted and all requests have ended. */
+    void awaitEnd() throws InterruptedException {
+        while (!threads.isEmpty()) {
+            for (Thread thread : threads) {
+                thread.join();
             }
         }
     }
 
-    /** Returns when somebody has unmounted it. */
-    void awaitEnd() throws InterruptedException {
-        for (Thread thread : threads) {
-            thread.join();
-        }
-    }
-
-    private void answerRequests(FileSystem files) {
+    private void answerRequests(FileSystem files, GatewayMetrics metrics) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = Linux.errnoPlace(arena);
             MemorySegment memory = arena.allocate(BUFFER_BYTES, Long.BYTES);
             Request request = new Request(memory.asByteBuffer(), root);
+            int maxIdle = 2 * files.threads();
             while (true) {
                 int length = Linux.read(device, memory, errno);
                 if (length == -Errno.ENODEV) {
@@ -176,35 +192,46 @@ final class KernelMount implements AutoCloseable {
                 } else if (length < 0) {
                     continue; // a request that was taken back meanwhile, or a signal
                 }
-                if (busyThreads.incrementAndGet() >= threads.size()) {
-                    addThread(files);
+                if (idleThreads.decrementAndGet() == 0) {
+                    addThread(files, metrics);
                 }
-                int round = rounds.enter();
+                request.received(length);
+                PendingReply reply = request.reply();
                 try {
-                    request.received(length);
-                    int answer = answer(files, request);
-                    if (answer > 0) {
-                        Linux.write(device, memory, answer, errno);
+                    int result = answer(files, request);
+                    if (result != NO_REPLY) {
+                        int bytes = request.finish(result);
+                        boolean isAwaited = reply.claim();
+                        if (isAwaited) {
+                            Linux.write(device, memory, bytes, errno);
+                        }
+                        metrics.request(Protocol.name(reply.opcode), Errno.outcome(isAwaited ? result : Errno.EINTR),
+                                reply.elapsedNanos());
                     }
                 } finally {
-                    rounds.leave(round);
-                    busyThreads.decrementAndGet();
+                    replies.end(reply);
                 }
+                if (idleThreads.get() >= maxIdle) {
+                    return;
+                }
+                idleThreads.incrementAndGet();
             }
+        } finally {
+            threads.remove(Thread.currentThread());
         }
     }
 
-    /** Length of the answer; 0 when there is none. */
+    /** Returns the errno of the reply, 0 for success, or NO_REPLY. */
     private int answer(FileSystem files, Request request) {
         try {
+            replies.begin(request.reply());
             if (request.opcode() == Protocol.INIT) {
                 agree(request, files);
-            } else if (!files.answer(request)) {
                 return 0;
             }
-            return request.finish(0);
+            return files.answer(request) ? 0 : NO_REPLY;
         } catch (IOException | RuntimeException e) {
-            return request.finish(errno(request.opcode(), e));
+            return errno(request.opcode(), e);
         }
     }
 
@@ -213,23 +240,9 @@ final class KernelMount implements AutoCloseable {
         if (e instanceof MissingBytesException) {
             LOG.log(Level.WARNING, e.getMessage());
         } else if (errno == Errno.EIO && !(e instanceof Errno.Refusal)) {
-            LOG.log(Level.WARNING, "request " + opcode + " failed", e);
+            LOG.log(Level.WARNING, "request " + Protocol.name(opcode) + " failed", e);
         }
         return errno;
-    }
-
-    /** Answers a request on another thread, which may wait for later requests. */
-    void answerLater(Request request, Deferred work) {
-        long unique = request.unique();
-        int opcode = request.opcode();
-        deferred.execute(() -> send(out -> {
-            out.putLong(8, unique);
-            try {
-                work.answer(out);
-            } catch (IOException | RuntimeException e) {
-                out.putInt(4, -errno(opcode, e)).position(Request.ANSWER_HEADER_BYTES);
-            }
-        }));
     }
 
     /** Runs a task that may wait for requests. It is skipped after the unmount. */
@@ -259,9 +272,9 @@ final class KernelMount implements AutoCloseable {
 
     // ---- what the kernel keeps ------------------------------------------------------------------------------------
 
-    /** Returns when each request that had come before is answered. For one thread. */
+    /** Waits for the replies to the requests in flight; see {@link PendingReply#await}. */
     void awaitAnswers() {
-        rounds.await();
+        replies.awaitAll();
     }
 
     /** The kernel forgets the attributes of an inode, and with {@code contents} its pages. */
@@ -286,23 +299,26 @@ final class KernelMount implements AutoCloseable {
                 .putInt(evicts ? 0 : Protocol.EXPIRE_ONLY).put(name).put((byte) 0));
     }
 
-    private void notify(int code, Consumer<ByteBuffer> body) {
-        send(out -> {
+    /** Asks the kernel to forget an inode unless it is in use. Returns false if the kernel predates FUSE 7.45. */
+    boolean prune(long inode) {
+        return notify(Protocol.NOTIFY_PRUNE, out -> out.putInt(1).putInt(0).putLong(0).putLong(inode));
+    }
+
+    private boolean notify(int code, Consumer<ByteBuffer> body) {
+        return send(out -> {
             out.putInt(4, code);
             body.accept(out);
         });
     }
 
-    /** Fails without a word when the kernel does not know, or no longer, what it is about. */
-    private void send(Consumer<ByteBuffer> body) {
+    /** Returns false if the kernel rejects the message, for example because it has forgotten the inode. */
+    private boolean send(Consumer<ByteBuffer> body) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory = arena.allocate(NOTICE_BYTES, Long.BYTES);
             ByteBuffer out = memory.asByteBuffer().order(ByteOrder.nativeOrder()).position(Request.ANSWER_HEADER_BYTES);
             body.accept(out);
             out.putInt(0, out.position());
-            if (!deviceClosed) {
-                Linux.write(device, memory, out.position(), Linux.errnoPlace(arena));
-            }
+            return !deviceClosed && Linux.write(device, memory, out.position(), Linux.errnoPlace(arena)) >= 0;
         }
     }
 
@@ -318,17 +334,26 @@ final class KernelMount implements AutoCloseable {
         } else if (!unmounted && Linux.call("umount2", directory, 0) == -Errno.EBUSY) {
             Linux.call("umount2", directory, UNMOUNT_FORCE | UNMOUNT_DETACH);
         }
+        checks.shutdown();
         // Of a mount that was detached while in use there is no end yet: the kernel sees it with the end of the process.
-        if (threads.stream().allMatch(KernelMount::hasEnded)) {
+        if (haveThreadsEnded()) {
             deviceClosed = true;
             Linux.call("close", device);
         }
         deferred.shutdown();
     }
 
-    private static boolean hasEnded(Thread thread) {
+    private boolean haveThreadsEnded() {
         try {
-            return thread.join(Duration.ofSeconds(5));
+            while (!threads.isEmpty()) {
+                for (Thread thread : threads) {
+                    thread.join(5_000);
+                    if (thread.isAlive()) {
+                        return false;
+                    }
+                }
+            }
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -40,7 +40,8 @@ final class Listing {
     }
 
     /** Puts what follows {@code offset}, with {@code plus} as answers to LOOKUP too, as far as there is room. */
-    void put(ByteBuffer out, long directory, long handle, long offset, boolean plus, Duration nameCache) {
+    void put(ByteBuffer out, long directory, long handle, long offset, boolean plus, Duration nameCache,
+            PendingReply reply) {
         Node node = inodes.get(directory);
         if (offset == 0 && !putDots(out, directory, 1, ".", plus)
                 || offset <= 1 && !putDots(out, directory, 2, "..", plus)
@@ -55,7 +56,7 @@ final class Listing {
                 throw new Errno.Refusal(Errno.EINVAL);
             }
             node.endsAt(handle, plus
-                    ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), nameCache)
+                    ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), nameCache, reply)
                     : putNames(out, directory, namespace.readDir(mount, directory, after, most, 0)));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
@@ -81,17 +82,22 @@ final class Listing {
     }
 
     /** As {@link #putNames}. */
-    private long putPlus(ByteBuffer out, long directory, DirPage page, Duration nameCache) {
+    private long putPlus(ByteBuffer out, long directory, DirPage page, Duration nameCache, PendingReply reply) {
+        long[] siblings = page.entries().stream().mapToLong(Entry::inode).toArray();
         long cookie = 0;
         for (Entry entry : page.entries()) {
             byte[] name = entry.name().bytes();
             if (!fits(out, name.length, true)) {
                 return 0;
             }
-            Attributes attributes = inodes.remember(entry.attributes());
-            boolean isWithheld = inodes.get(entry.inode()).hasGrownUnderReaders();
+            Attributes attributes = inodes.remember(entry);
+            Node node = inodes.get(entry.inode());
+            node.swapSiblings(siblings);
+            boolean isWithheld = node.hasGrownUnderReaders();
             if (isWithheld) {
                 inodes.forget(entry.inode(), 1); // The kernel counts no lookup for an entry without attributes.
+            } else {
+                reply.ifAbandoned(() -> inodes.forget(entry.inode(), 1));
             }
             Request.putEntry(out, isWithheld ? null : attributes, nameCache);
             cookie = cookies.cookie(directory, entry.name());

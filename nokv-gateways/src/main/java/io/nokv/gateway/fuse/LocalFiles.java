@@ -3,6 +3,7 @@ package io.nokv.gateway.fuse;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.gateway.GatewayMetrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -33,7 +34,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
     /** Serves {@code directory} at {@code mountPoint} until it is unmounted. */
     public static void serve(Path mountPoint, Path directory) throws IOException, InterruptedException {
         try (KernelMount kernel = KernelMount.on(mountPoint, "passthrough", Namespace.ROOT_INODE, false)) {
-            kernel.serve(new LocalFiles(Files.createDirectories(directory)));
+            kernel.serve(new LocalFiles(Files.createDirectories(directory)), GatewayMetrics.NONE);
             Runtime.getRuntime().addShutdownHook(new Thread(kernel::close));
             System.out.println("mounted on " + mountPoint + "; Ctrl-C or umount ends it");
             kernel.awaitEnd();

@@ -13,7 +13,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.XattrName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +23,6 @@ import java.util.List;
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     private static final int EXCLUSIVE = 0200;
-    /** Each writer that waits for the blob store occupies a thread. */
-    private static final int MAX_THREADS = 256;
     /** The largest number of seconds whose nanoseconds fit a long. */
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000_000L;
     /** The capacity that is reported for a blob store in S3, which has no limit. */
@@ -38,6 +35,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private final FileRequests files;
     private final FileData data;
     private final Listing listing;
+    private final SharedLookups lookups;
+    private final XattrRequests xattrs;
     private final Duration nameCache;
 
     /** @param nameCache how long the kernel may use a name without looking it up again */
@@ -51,11 +50,13 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.files = files;
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
+        this.lookups = new SharedLookups(namespace, mount);
+        this.xattrs = new XattrRequests(namespace, mount, inodes);
     }
 
     @Override
-    public int maxThreads() {
-        return MAX_THREADS;
+    public void limitInodes(KernelMount kernel) {
+        inodes.limit.enforce(kernel);
     }
 
     @Override
@@ -66,40 +67,35 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     @Override
     public boolean answer(Request r) throws IOException {
         switch (r.opcode()) {
-            case Protocol.LOOKUP -> {
-                return lookup(r);
-            }
-            case Protocol.GETATTR -> {
-                return answerAttributes(r, inodes.attributes(r.inode()));
-            }
-            case Protocol.SETATTR -> {
-                return setAttributes(r);
-            }
+            case Protocol.LOOKUP -> lookup(r);
+            case Protocol.GETATTR -> answerAttributes(r, inodes.attributes(r.inode()));
+            case Protocol.SETATTR -> setAttributes(r);
             case Protocol.READLINK -> r.answer().put(inodes.get(r.inode()).known().target());
             case Protocol.MKNOD -> {
                 int mode = r.nextInt();
                 int device = r.nextInt();
                 r.skip(8);
-                return answerEntry(r, make(r, Request.type(mode), mode, device, r.nextName(), null));
+                answerEntry(r, make(r, Request.type(mode), mode, device, r.nextName(), null));
             }
             case Protocol.MKDIR -> {
                 int mode = r.nextInt();
                 r.skip(4);
-                return answerEntry(r, make(r, FileType.DIRECTORY, mode, 0, r.nextName(), null));
+                answerEntry(r, make(r, FileType.DIRECTORY, mode, 0, r.nextName(), null));
             }
             case Protocol.SYMLINK -> {
                 FileName name = r.nextName();
-                return answerEntry(r, make(r, FileType.SYMLINK, 0777, 0, name, r.nextString()));
+                answerEntry(r, make(r, FileType.SYMLINK, 0777, 0, name, r.nextString()));
             }
             case Protocol.LINK -> {
                 long inode = r.nextInode();
                 data.flushBeforeNewName(inode);
-                return answerEntry(r,
-                        inodes.apply(new Mutation.Link(mount, inode, r.inode(), r.nextName())).entry().attributes());
+                r.reply().enter(PendingReply.Stage.CHANGING);
+                answerEntry(r,
+                        inodes.apply(new Mutation.Link(mount, inode, r.inode(), r.nextName())).entry());
             }
             case Protocol.UNLINK -> {
                 MutationResult gone = inodes.apply(new Mutation.Unlink(mount, r.inode(), r.nextName()));
-                inodes.unlinked(gone.entry().inode(), gone.inodeRemoved());
+                files.unlinked(gone.entry().inode(), gone.inodeRemoved());
             }
             case Protocol.RMDIR -> {
                 MutationResult gone = inodes.apply(new Mutation.RemoveDir(mount, r.inode(), r.nextName()));
@@ -120,15 +116,15 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 int size = r.nextInt();
                 ByteBuffer out = r.answer();
                 listing.put(out.limit(out.position() + size), r.inode(), handle, offset,
-                        r.opcode() == Protocol.READDIRPLUS, nameCache);
+                        r.opcode() == Protocol.READDIRPLUS, nameCache, r.reply());
             }
             case Protocol.FSYNCDIR, Protocol.SYNCFS, Protocol.RELEASEDIR -> {
                 // Every change of a name is already durable, and an open directory has no state.
             }
             case Protocol.STATFS -> putCapacity(r);
-            case Protocol.GETXATTR -> getXattr(r);
-            case Protocol.LISTXATTR -> Xattrs.putNames(r, namespace.listXattrs(mount, r.inode(), 0));
-            case Protocol.SETXATTR -> setXattr(r);
+            case Protocol.GETXATTR -> xattrs.get(r);
+            case Protocol.LISTXATTR -> xattrs.list(r);
+            case Protocol.SETXATTR -> xattrs.set(r);
             case Protocol.REMOVEXATTR -> inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), Xattrs.nextName(r)));
             case Protocol.FORGET, Protocol.BATCH_FORGET -> {
                 r.forEachForgotten(inodes::forget);
@@ -143,30 +139,21 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     // ---- names --------------------------------------------------------------------------------------------------
 
-    private boolean lookup(Request r) {
+    private void lookup(Request r) {
         byte[] name = r.nextString();
-        String text = new String(name, StandardCharsets.ISO_8859_1);
-        Attributes found;
-        try {
-            // An NFS server asks so for what it has a handle of.
-            found = switch (text) {
-                case "." -> namespace.lookupInode(mount, r.inode(), 0).attributes();
-                case ".." ->
-                    namespace.getAttr(mount, namespace.lookupInode(mount, r.inode(), 0).parent(), 0);
-                default -> namespace.lookup(mount, r.inode(), FileName.of(name), 0).attributes();
-            };
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_FOUND || text.startsWith(".") && text.length() <= 2) {
-                throw e;
-            }
-            found = null;
-        }
+        // An NFS server looks up the dots to find an inode by its handle.
+        Entry found = switch (new String(name, StandardCharsets.ISO_8859_1)) {
+            case "." -> namespace.lookupInode(mount, r.inode(), 0);
+            case ".." ->
+                new Entry(0, null, namespace.getAttr(mount, namespace.lookupInode(mount, r.inode(), 0).parent(), 0));
+            default -> lookups.find(r.inode(), FileName.of(name));
+        };
         if (found == null) {
             // Not cached, so that a file is found as soon as another client has created it.
             Request.putEntry(r.answer(), null, Duration.ZERO);
-            return true;
+        } else {
+            answerEntry(r, found);
         }
-        return answerEntry(r, found);
     }
 
     private Mutation.Create creation(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
@@ -174,14 +161,14 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 target == null ? 0 : target.length, device, null, target).inheritingGroup());
     }
 
-    private Attributes make(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
+    private Entry make(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
         Mutation.Create create = creation(r, type, mode, device, name, target);
         MutationResult result = type == FileType.FILE
                 ? inodes.transact(
                         List.of(create, new Mutation.WriteContent(mount, Mutation.resultOf(0), FileData.EMPTY)))
                         .getLast()
                 : inodes.apply(create);
-        return result.entry().attributes();
+        return result.entry();
     }
 
     private void create(Request r) {
@@ -212,11 +199,16 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         if (how == Mutation.RenameMode.EXCHANGE) {
             flushBeforeRename(toParent, to);
         }
+        r.reply().enter(PendingReply.Stage.CHANGING);
         MutationResult done = inodes
                 .apply(new Mutation.Rename(mount, r.inode(), from, mount, toParent, to, how));
+        Node moved = inodes.find(done.entry().inode());
+        if (moved != null) {
+            moved.named(toParent, to);
+        }
         Entry replaced = done.replaced();
         if (replaced != null && how != Mutation.RenameMode.EXCHANGE) {
-            inodes.unlinked(replaced.inode(), done.inodeRemoved());
+            files.unlinked(replaced.inode(), done.inodeRemoved());
         }
     }
 
@@ -226,33 +218,27 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
     }
 
-    /** Replies with an entry. Returns false if another thread sends the reply. */
-    private boolean answerEntry(Request r, Attributes attributes) {
-        Attributes known = inodes.remember(attributes);
-        // The watch does not wait for a deferred reply, so its name must not be cached.
-        if (files.deferIfGrown(r, known, out -> Request.putEntry(out, known, Duration.ZERO))) {
-            return false;
+    private void answerEntry(Request r, Entry entry) {
+        Attributes known = inodes.remember(entry);
+        r.reply().ifAbandoned(() -> inodes.forget(known.inode(), 1));
+        if (r.opcode() != Protocol.LOOKUP) {
+            inodes.get(known.inode()).changedHere(entry.attributes());
         }
-        r.answerEntry(known, nameCache, Request.ATTRIBUTE_CACHE);
-        return true;
+        r.answerEntry(known, files.refreshIfGrown(r, known) ? Duration.ZERO : nameCache, Request.ATTRIBUTE_CACHE);
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------
 
-    /** Replies with attributes. Returns false if another thread sends the reply. */
-    private boolean answerAttributes(Request r, Attributes attributes) {
-        if (files.deferIfGrown(r, attributes, out -> putAttributes(out, attributes))) {
-            return false;
-        }
+    private void answerAttributes(Request r, Attributes attributes) {
+        files.refreshIfGrown(r, attributes);
         putAttributes(r.answer(), attributes);
-        return true;
     }
 
     private static void putAttributes(ByteBuffer out, Attributes attributes) {
         Request.put(out.putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
     }
 
-    private boolean setAttributes(Request r) throws IOException {
+    private void setAttributes(Request r) throws IOException {
         int which = r.nextInt();
         r.skip(4);
         long handle = r.nextLong();
@@ -268,7 +254,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         r.skip(4);
         int uid = r.nextInt();
         int gid = r.nextInt();
-        Node node = inodes.get(r.inode());
+        Node node = inodes.pin(r);
         if ((which & Protocol.SET_HANDLE) != 0 && node.known().type() == FileType.FILE) {
             data.verifyCurrent(node.file().handle(handle));
         }
@@ -279,20 +265,21 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
         boolean ofContents = (which & (Protocol.SET_SIZE | Protocol.SET_UID | Protocol.SET_GID)) != 0;
         if (ofContents && node.known().type() == FileType.FILE) {
-            data.dropPrivileges(node, false);
+            data.dropPrivileges(node, false, r.reply());
         }
         Attributes changed = data.set(node,
                 new Mutation.SetAttr(mount, r.inode(), newMode, (which & Protocol.SET_UID) == 0 ? null : (Integer) uid,
                         (which & Protocol.SET_GID) == 0 ? null : (Integer) gid,
                         (which & Protocol.SET_SIZE) == 0 ? null : (Long) size,
                         time(which, Protocol.SET_ATIME, Protocol.SET_ATIME_NOW, atime, atimeNanos),
-                        time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos), null));
+                        time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos), null),
+                r.reply());
         if ((which & Protocol.SET_SIZE) == 0) {
-            return answerAttributes(r, changed);
+            answerAttributes(r, changed);
+            return;
         }
         // The kernel blocks write-back during a truncation, so an invalidation could wait forever.
         putAttributes(r.answer(), changed);
-        return true;
     }
 
     private static Long time(int which, int set, int setNow, long seconds, int nanos) {
@@ -331,41 +318,5 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 ? Math.max(0, used.limitInodes() - used.usedInodes())
                 : Integer.MAX_VALUE;
         r.answerCapacity(total, free, used.usedInodes() + freeInodes, freeInodes);
-    }
-
-    // ---- extended attributes ------------------------------------------------------------------------------------
-
-    private void getXattr(Request r) {
-        int room = r.nextInt();
-        r.skip(4);
-        XattrName name = Xattrs.nextName(r);
-        Node node = inodes.get(r.inode());
-        boolean ofCapability = name.equals(Inodes.CAPABILITY); // asked for before each file is written to
-        if (ofCapability && !node.mayBeCapable()) {
-            throw new Errno.Refusal(Errno.ENODATA);
-        }
-        try {
-            Xattrs.put(r, room, namespace.getXattr(mount, r.inode(), name, 0));
-        } catch (NamespaceException e) {
-            if (ofCapability && e.reason() == Reason.XATTR_NOT_FOUND) {
-                node.mayBeCapable(false);
-            }
-            throw e;
-        }
-    }
-
-    private void setXattr(Request r) {
-        int size = r.nextInt();
-        int flags = r.nextInt();
-        r.skip(8);
-        XattrName name = Xattrs.nextName(r);
-        Mutation.XattrMode how = switch (flags) {
-            case 0 -> Mutation.XattrMode.ANY;
-            case 1 -> Mutation.XattrMode.CREATE;
-            case 2 -> Mutation.XattrMode.REPLACE;
-            default -> throw new Errno.Refusal(Errno.EINVAL);
-        };
-        inodes.apply(new Mutation.SetXattr(mount, r.inode(), name, r.nextBytes(size), how));
-        inodes.get(r.inode()).mayBeCapable(true);
     }
 }

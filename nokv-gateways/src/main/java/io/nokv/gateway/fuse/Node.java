@@ -1,7 +1,11 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** An inode that the kernel knows: its latest attributes, with the size and times of the writes that are not committed yet. Thread-safe. */
 final class Node {
@@ -9,8 +13,19 @@ final class Node {
     private static final int SETGID = 02000;
     private static final int GROUP_EXECUTES = 0010;
 
+    /** The coarsest resolution of timestamps that POSIX allows. */
+    private static final long CTIME_NANOS = 1_000_000_000;
+
     private final long inode;
     private Attributes stored;
+    /** The kernel has cached nothing older than this version. */
+    private long firstVersion;
+    /** The latest name that the kernel has received. */
+    private long parent;
+    private @Nullable FileName name;
+    /** The version and the time of this mount's latest change. */
+    private long ownVersion = -1;
+    private long ownNanos;
     /** The end and the time of the pending writes; 0 if there are none. */
     private long pendingEnd;
     private long pendingTimeNs;
@@ -21,6 +36,11 @@ final class Node {
 
     /** Whether there may be a {@code security.capability}. */
     private boolean mayBeCapable = true;
+    /** Counts the events after which the extended attributes may differ. */
+    private int xattrEpoch;
+    private int epochWithoutXattrs = -1;
+    /** The inodes that were listed with this one, until their extended attributes are read. */
+    private long @Nullable [] siblings;
     /** Null until the file is first opened or changed. */
     private FileState file;
 
@@ -30,6 +50,7 @@ final class Node {
     Node(Attributes attributes) {
         this.inode = attributes.inode();
         this.stored = attributes;
+        this.firstVersion = attributes.version();
     }
 
     static long now() {
@@ -39,6 +60,15 @@ final class Node {
 
     long inode() {
         return inode;
+    }
+
+    synchronized void named(long directory, @Nullable FileName latest) {
+        parent = directory;
+        name = latest;
+    }
+
+    synchronized Entry entry() {
+        return new Entry(parent, name, stored);
     }
 
     // ---- attributes -------------------------------------------------------------------------------------------
@@ -60,14 +90,41 @@ final class Node {
             grownSize = fresh.size() > Math.max(stored.size(), pendingEnd)
                     ? fresh.size()
                     : Math.min(grownSize, fresh.size());
+            xattrEpoch += fresh.version() == stored.version() ? 0 : 1;
             stored = fresh;
             removed = false;
         }
         return known();
     }
 
+    /** Records a commit of this mount that has set the ctime. */
+    synchronized void changedHere(Attributes result) {
+        ownVersion = result.version();
+        ownNanos = System.nanoTime();
+    }
+
+    /** Returns whether a change would only advance a ctime that this mount has set within the last second. */
+    synchronized boolean isUnchangedBy(Mutation.SetAttr change) {
+        Attributes a = known();
+        return !removed && a.version() == ownVersion && System.nanoTime() - ownNanos < CTIME_NANOS
+                && change.size() == null && keeps(change.mode(), a.mode()) && keeps(change.uid(), a.uid())
+                && keeps(change.gid(), a.gid()) && keeps(change.atimeNs(), a.atimeNs())
+                && keeps(change.mtimeNs(), a.mtimeNs()) && (change.mtimeNs() == null || pendingTimeNs == 0);
+    }
+
+    private static boolean keeps(@Nullable Number wanted, long current) {
+        return wanted == null || wanted.longValue() == current;
+    }
+
+    /** Returns the attributes without the pending writes. */
+    synchronized Attributes committed() {
+        return stored;
+    }
+
     /** Makes the next attributes from the server count as newer, because a crash may have undone the cached ones. */
     synchronized void doubt() {
+        firstVersion = 0;
+        xattrEpoch++;
         Attributes a = stored;
         stored = new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), a.linkCount(), a.size(), a.rdev(),
                 a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), 0, a.target());
@@ -118,6 +175,10 @@ final class Node {
         unlinkedHere = true;
     }
 
+    synchronized boolean mayBeUnlinked() {
+        return unlinkedHere || stored.linkCount() == 0;
+    }
+
     /** Returns whether another client has removed the last name, so that the kernel has followed an outdated name. */
     synchronized boolean isStale() {
         return removed || stored.linkCount() == 0 && !unlinkedHere;
@@ -129,6 +190,27 @@ final class Node {
 
     synchronized void mayBeCapable(boolean now) {
         mayBeCapable = now;
+        xattrEpoch += now ? 1 : 0;
+    }
+
+    synchronized int xattrEpoch() {
+        return xattrEpoch;
+    }
+
+    /** Records the empty result of a call that began in this epoch. */
+    synchronized void hadNoXattrs(int epoch) {
+        epochWithoutXattrs = epoch;
+    }
+
+    synchronized boolean hasNoXattrs() {
+        return epochWithoutXattrs == xattrEpoch;
+    }
+
+    /** Sets the inodes that were listed with this one, and returns the previous ones. */
+    synchronized long @Nullable [] swapSiblings(long @Nullable [] listed) {
+        long[] previous = siblings;
+        siblings = listed;
+        return previous;
     }
 
     /** Returns the mode of a file after a write by a user who may not keep its privileges. */
@@ -142,6 +224,7 @@ final class Node {
     synchronized FileState file() {
         if (file == null) {
             file = new FileState();
+            file.cachedVersion.set(firstVersion);
         }
         return file;
     }

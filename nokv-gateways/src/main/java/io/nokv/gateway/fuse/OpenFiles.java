@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The handles of open files. A file with a handle is open in the mount's session, so its inode and blobs outlive its last name. The first open and the
- * last release call the server under the file's lock: the kernel sends a release late, and it must not close what a newer handle uses. Thread-safe.
+ * last release run under the file's lock: the kernel sends a release late, and it must not close what a newer handle uses. Thread-safe.
  */
 final class OpenFiles {
     /** A new file with its first handle. */
@@ -29,9 +30,13 @@ final class OpenFiles {
     private final MountSession session;
     private final FileData data;
     private final Syncs syncs;
+    private final DelayedCloses closes;
+    /** The losses after which all files have been opened again. Used only by {@link #confirm}. */
+    private int confirmedLosses;
     private final AtomicLong handles = new AtomicLong();
 
-    OpenFiles(String mount, Inodes inodes, MountSession session, FileData data, Syncs syncs) {
+    OpenFiles(String mount, Inodes inodes, MountSession session, FileData data, Syncs syncs, DelayedCloses closes) {
+        this.closes = closes;
         this.mount = mount;
         this.inodes = inodes;
         this.session = session;
@@ -47,9 +52,10 @@ final class OpenFiles {
             Attributes attributes = inodes.transact(List.of(create, new Mutation.Open(mount, Mutation.resultOf(0), id),
                     new Mutation.WriteContent(mount, Mutation.resultOf(0), FileData.EMPTY))).getLast().entry()
                     .attributes();
-            Attributes known = inodes.remember(attributes);
+            Attributes known = inodes.remember(new Entry(create.parent(), create.name(), attributes));
             Node node = inodes.get(attributes.inode());
             node.mayBeCapable(false);
+            node.changedHere(attributes);
             FileState file = node.file();
             file.lock.writeLock().lock();
             try {
@@ -93,6 +99,12 @@ final class OpenFiles {
     }
 
     private void refresh(Node node) {
+        FileState file = node.file();
+        DelayedCloses.Binding open = file.session == 0 ? closes.cancel(node.inode()) : null;
+        if (open != null) {
+            file.session = open.session();
+            file.sessionLosses = open.losses();
+        }
         if (!bind(node)) {
             inodes.attributes(node.inode());
         }
@@ -185,15 +197,47 @@ final class OpenFiles {
         if (id == 0) {
             return;
         }
+        boolean isUrgent = !file.owners.isEmpty() || node.mayBeUnlinked();
         file.session = 0;
         file.owners.clear();
-        try {
-            if (inodes.apply(new Mutation.Close(mount, node.inode(), id)).inodeRemoved()) {
-                node.remove();
-            }
-        } catch (NamespaceException e) {
-            LOG.log(Level.DEBUG, "cannot close inode " + node.inode() + "; the end of the session closes it", e);
+        closes.add(node.inode(), new DelayedCloses.Binding(id, file.sessionLosses));
+        if (isUrgent) {
+            closes.expedite(node.inode());
         }
+    }
+
+    /** Records that this mount has removed a name of an inode. */
+    void unlinked(long inode, boolean inodeRemoved) {
+        inodes.unlinked(inode, inodeRemoved);
+        closes.expedite(inode);
+    }
+
+    /** Repeats the opens and closes that a crash of the server has undone. Called regularly, by one thread. */
+    void confirm() {
+        closes.confirm();
+        int losses = syncs.losses();
+        if (losses == confirmedLosses) {
+            return;
+        }
+        boolean isComplete = true;
+        for (Node node : inodes.open()) {
+            FileState file = node.file();
+            if (!file.lock.writeLock().tryLock()) {
+                isComplete = false;
+                continue;
+            }
+            try {
+                // A file with locks was opened durably.
+                if (file.session != 0 && file.owners.isEmpty()) {
+                    bind(node);
+                }
+            } catch (NamespaceException e) {
+                LOG.log(Level.DEBUG, "cannot open inode " + node.inode() + " again; the next write-back retries", e);
+            } finally {
+                file.lock.writeLock().unlock();
+            }
+        }
+        confirmedLosses = isComplete ? losses : confirmedLosses;
     }
 
     /** Commits the pending writes of all files, and reopens the files of an ended session. */

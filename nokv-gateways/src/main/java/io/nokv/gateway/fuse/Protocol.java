@@ -82,7 +82,52 @@ final class Protocol {
     static final int NOTIFY_INVAL_INODE = 2;
     static final int NOTIFY_INVAL_ENTRY = 3;
     static final int NOTIFY_STORE = 4;
+    /** From version 7.45. */
+    static final int NOTIFY_PRUNE = 9;
     static final int EXPIRE_ONLY = 1;
 
     private Protocol() {}
+
+    /** Returns whether a request can wait for the blob store, or for the lock of a file that does. */
+    static boolean mayUseBlobs(int opcode) {
+        return switch (opcode) {
+            case READ, WRITE, FLUSH, FSYNC, RELEASE, SETATTR, LINK, RENAME, RENAME2, GETLK -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns the label of a request in metrics and logs. */
+    static String name(int opcode) {
+        return switch (opcode) {
+            case LOOKUP -> "lookup";
+            case GETATTR -> "getattr";
+            case SETATTR -> "setattr";
+            case READLINK -> "readlink";
+            case SYMLINK -> "symlink";
+            case MKNOD -> "mknod";
+            case MKDIR -> "mkdir";
+            case UNLINK -> "unlink";
+            case RMDIR -> "rmdir";
+            case RENAME, RENAME2 -> "rename";
+            case LINK -> "link";
+            case OPEN -> "open";
+            case READ -> "read";
+            case WRITE -> "write";
+            case STATFS -> "statfs";
+            case RELEASE -> "release";
+            case FSYNC -> "fsync";
+            case SETXATTR -> "setxattr";
+            case GETXATTR -> "getxattr";
+            case LISTXATTR -> "listxattr";
+            case REMOVEXATTR -> "removexattr";
+            case FLUSH -> "flush";
+            case OPENDIR -> "opendir";
+            case READDIR, READDIRPLUS -> "readdir";
+            case RELEASEDIR -> "releasedir";
+            case GETLK -> "getlk";
+            case SETLK, SETLKW -> "setlk";
+            case CREATE -> "create";
+            default -> "other";
+        };
+    }
 }

@@ -32,6 +32,7 @@ final class Request {
     private int uid;
     private int gid;
     private boolean hasBody;
+    private PendingReply reply;
 
     /** @param root the directory that is mounted */
     Request(ByteBuffer buffer, long root) {
@@ -48,6 +49,7 @@ final class Request {
         inode = nextInode();
         uid = buffer.getInt();
         gid = buffer.getInt();
+        reply = new PendingReply(unique, opcode, buffer.getInt());
         buffer.position(HEADER_BYTES);
     }
 
@@ -58,6 +60,10 @@ final class Request {
 
     static long kernelNumber(long inode, long root) {
         return inode == root ? KERNEL_ROOT : inode;
+    }
+
+    PendingReply reply() {
+        return reply;
     }
 
     int opcode() {

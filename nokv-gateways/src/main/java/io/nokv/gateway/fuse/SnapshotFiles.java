@@ -70,6 +70,11 @@ final class SnapshotFiles implements KernelMount.FileSystem {
         return THREADS;
     }
 
+    @Override
+    public void limitInodes(KernelMount kernel) {
+        inodes.limit.enforce(kernel);
+    }
+
     /** Drops the kernel's attributes and pages. Every path then needs a request, because the kernel checks the mode of each directory. */
     void invalidate(KernelMount kernel) {
         kernel.forgetInode(snapshot.root().inode(), false);
@@ -210,6 +215,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
             Request.putEntry(r.answer(), null, CACHE_TIME, CACHE_TIME);
         } else {
             inodes.add(found.entry(), found.content());
+            r.reply().ifAbandoned(() -> inodes.forget(found.entry().inode(), 1));
             r.answerEntry(found.entry().attributes(), CACHE_TIME, CACHE_TIME);
         }
     }

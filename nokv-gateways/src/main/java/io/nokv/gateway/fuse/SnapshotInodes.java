@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The inodes of a snapshot that the kernel knows. They include the content references of files, up to a limit on their bytes. Thread-safe. */
 final class SnapshotInodes {
+    private static final int INODE_BYTES = 300;
     private static final int PAGE_BYTES = 300;
     private static final int EXTENT_BYTES = 80;
 
@@ -22,6 +23,7 @@ final class SnapshotInodes {
     record Known(Entry entry, @Nullable ContentPage content, long lookups) {}
 
     private final Map<Long, Known> known = new ConcurrentHashMap<>();
+    final InodeLimit<Known> limit = new InodeLimit<>(known, INODE_BYTES, Known::entry);
     private final long maxContentBytes;
     private final AtomicLong contentBytes = new AtomicLong();
 

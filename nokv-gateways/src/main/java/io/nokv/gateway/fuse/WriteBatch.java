@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.content.PendingWrites;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Session;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The writes to a file since its last commit, and the state of their commit while its outcome is unknown. Guarded by {@link FileState#lock}. */
 final class WriteBatch {
     /** A transaction that is sent again unchanged, so that it takes effect once. */
-    record Commit(RequestId id, Session session, List<Operation> steps) {}
+    record Commit(RequestId id, Session session, List<Operation> steps, boolean isInline,
+            Mutation.@Nullable SetAttr attributes) {}
 
     /** The time of the first attempt to commit, and the file's version before it. */
     record FirstAttempt(long nanos, long version) {}
@@ -27,6 +29,8 @@ final class WriteBatch {
     FirstAttempt firstAttempt;
     /** Whether the server may have deleted the result of an earlier attempt. Each later attempt requires that the file has not changed. */
     boolean isLate;
+    /** Whether the bytes cannot be stored inline, because they have been uploaded or another client has changed the file first. */
+    boolean needsBlobs;
 
     WriteBatch(PendingWrites writes, long restoreId, boolean isFirst) {
         this.writes = writes;

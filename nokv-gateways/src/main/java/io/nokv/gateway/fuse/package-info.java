@@ -3,9 +3,9 @@
  * {@link io.nokv.gateway.fuse.FuseMount} mounts it.
  *
  * <pre>
- * KernelMount                  the protocol with the kernel
- *  NamespaceFiles, Listing     the requests about names and attributes
- *  FileRequests                the requests about open files: OpenFiles, FileData, WriteBatch, FileLocks
+ * KernelMount                  the protocol with the kernel: PendingReplies, InodeLimit
+ *  NamespaceFiles, Listing     the requests about names and attributes: SharedLookups, XattrRequests
+ *  FileRequests                the requests about open files: OpenFiles, DelayedCloses, FileData, WriteBatch, FileCommits, FileLocks
  *  CacheWatch, KernelCache     the invalidation of the kernel's caches
  *  Inodes, Node, FileState     the state of the inodes that the kernel knows
  *  SnapshotFiles               all requests of a mounted snapshot: SnapshotListing, SnapshotInodes, SnapshotLease

@@ -342,6 +342,7 @@ public final class CommitSequencer {
         }
         announce(left);
         if (lastLogged != null) {
+            CallBatch.leave();
             awaitDurable(lastLogged);
             advance();
         }

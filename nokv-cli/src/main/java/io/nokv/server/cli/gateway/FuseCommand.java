@@ -37,6 +37,9 @@ public final class FuseCommand extends GatewayCommand {
             + "Use it only if no other client renames or removes files, because a call can then act on the file that had the name before. Default: 0s.")
     private long nameCacheMillis;
 
+    @Option(names = "--read-only", description = "Rejects all changes through this file system.")
+    private boolean readOnly;
+
     FuseCommand(Terminal terminal) {
         super(terminal);
     }
@@ -59,16 +62,17 @@ public final class FuseCommand extends GatewayCommand {
 
     @Override
     boolean writes() {
-        return snapshot == null;
+        return snapshot == null && !readOnly;
     }
 
     @Override
     void serve(Backend backend) throws IOException, InterruptedException {
         try (FuseMount fuse = snapshot == null
                 ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
-                        backend.contents(), mountPoint, Duration.ofMillis(nameCacheMillis))
+                        backend.contents(), mountPoint,
+                        new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics()))
                 : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
-                        backend.contents(), mountPoint)) {
+                        backend.contents(), mountPoint, backend.metrics())) {
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
             fuse.awaitUnmount();
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NewInode;
@@ -104,7 +105,8 @@ class MountResilienceTest {
         int writers = 40;
         Semaphore commits = new Semaphore(Integer.MAX_VALUE);
         Namespace stalling = proxy(Namespace.class, (_, method, arguments) -> {
-            if (method.getName().equals("transact")) {
+            if (method.getName().equals("transact")
+                    && ((List<?>) arguments[0]).stream().anyMatch(Mutation.WriteContent.class::isInstance)) {
                 commits.acquire();
             }
             return NamespaceCall.call(client, method, arguments);

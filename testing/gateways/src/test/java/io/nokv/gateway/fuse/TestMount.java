@@ -8,6 +8,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,8 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
         MountContents contents = MountContents.open(server, MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
         return of(contents, () -> FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
-                Files.createDirectories(mountPoint), nameCache, clockNanos));
+                Files.createDirectories(mountPoint), new FuseMount.Options(nameCache, false, GatewayMetrics.NONE),
+                clockNanos));
     }
 
     static TestMount of(Path mountPoint, Namespace client, ServedSnapshot snapshot) throws IOException {

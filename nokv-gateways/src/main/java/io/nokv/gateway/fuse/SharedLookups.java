@@ -1,0 +1,88 @@
+package io.nokv.gateway.fuse;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lookups of names. Those that arrive while a call for their directory is in flight share the next call. None joins a call that has been sent, so
+ * each sees every change that preceded it. Thread-safe.
+ */
+final class SharedLookups {
+    /** A larger batch would wait for a sync on the server. */
+    private static final int MAX_NAMES = 256;
+    /** The longest wait for the previous call, so that timeouts and long round trips do not add up. */
+    private static final long MAX_WAIT_MILLIS = 2;
+
+    /** The names of one call. Guarded by the enclosing instance until it is sent. */
+    private static final class Batch {
+        final List<FileName> names = new ArrayList<>(2);
+        final CompletableFuture<List<@Nullable Entry>> entries = new CompletableFuture<>();
+        boolean isSent;
+    }
+
+    private final Namespace namespace;
+    private final String mount;
+    /** The latest unfinished batch of each directory. */
+    private final Map<Long, Batch> latest = new HashMap<>();
+
+    SharedLookups(Namespace namespace, String mount) {
+        this.namespace = namespace;
+        this.mount = mount;
+    }
+
+    /** Returns null if the name or the directory does not exist. */
+    @SuppressWarnings("ReferenceEquality") // A batch has no value.
+    @Nullable
+    Entry find(long directory, FileName name) {
+        Batch previous;
+        Batch batch;
+        int index;
+        synchronized (this) {
+            previous = latest.get(directory);
+            batch = previous == null || previous.isSent || previous.names.size() == MAX_NAMES ? new Batch() : previous;
+            latest.put(directory, batch);
+            if (!batch.names.contains(name)) {
+                batch.names.add(name);
+            }
+            index = batch.names.indexOf(name);
+        }
+        if (batch != previous) {
+            send(directory, batch, previous);
+        }
+        try {
+            return batch.entries.join().get(index);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof NamespaceException rejected && rejected.reason() == Reason.NOT_FOUND) {
+                return null;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    private void send(long directory, Batch batch, @Nullable Batch previous) {
+        if (previous != null) {
+            Waits.atMost(previous.entries, MAX_WAIT_MILLIS);
+        }
+        synchronized (this) {
+            batch.isSent = true;
+        }
+        try {
+            batch.entries.complete(namespace.batchLookup(mount, directory, batch.names, 0));
+        } catch (RuntimeException | Error e) {
+            batch.entries.completeExceptionally(e);
+        }
+        synchronized (this) {
+            latest.remove(directory, batch);
+        }
+    }
+}
