@@ -20,7 +20,8 @@ final class Background implements AutoCloseable {
     private static final long IDLE_SECONDS = 30;
 
     private final ThreadPoolExecutor transfers = pool(TRANSFER_THREADS, "nokv-content-transfer");
-    private final ThreadPoolExecutor compactions = pool(1, "nokv-content-compaction");
+    private final ScheduledThreadPoolExecutor compactions = new ScheduledThreadPoolExecutor(1,
+            daemons("nokv-content-compaction"), new ThreadPoolExecutor.DiscardPolicy());
     private final ScheduledThreadPoolExecutor periodic = new ScheduledThreadPoolExecutor(PERIODIC_THREADS,
             daemons("nokv-content-periodic"), new ThreadPoolExecutor.DiscardPolicy());
 
@@ -43,8 +44,9 @@ final class Background implements AutoCloseable {
         return transfers;
     }
 
-    void compact(String action, MountContents.Task task) {
-        compactions.execute(() -> runLogged(action, task));
+    @SuppressWarnings("FutureReturnValueIgnored") // The task logs its failures.
+    void compact(String action, Duration delay, MountContents.Task task) {
+        compactions.schedule(() -> runLogged(action, task), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The task logs its failures.

@@ -325,7 +325,7 @@ public final class BlobCheck {
 
     private void checkExtent(long inode, Extent extent) throws IOException {
         BlobStore store = contents.stores().require();
-        BlobReads reads = new BlobReads(store, inode);
+        BlobReads reads = new BlobReads(store, inode, contents.traffic());
         if (readsBytes && extent.checksumOffset() > 0) {
             for (long at = 0; at < extent.length();) {
                 at += reads.read(extent.clip(at, at + Math.min(extent.length() - at, reads.maxReadBytes())))

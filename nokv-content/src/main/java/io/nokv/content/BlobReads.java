@@ -9,16 +9,18 @@ import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Extent;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The verified reads of blobs for one file. It caches the checksums and the last small range of a few blobs. Thread-safe. */
 final class BlobReads {
-    private static final int CACHED_BLOBS = 8;
+    private static final int CACHED_BLOBS = 32;
     private static final int MAX_CACHED_DATA_BYTES = 2 * BLOCK_BYTES;
     /** Checksums are read in units of this size, which cover 64 MiB of data. */
     private static final int CHECKSUM_PAGE_BYTES = 4_096;
@@ -34,14 +36,20 @@ final class BlobReads {
     private final BlobStore store;
     private final long inode;
     private final PieceArrays arrays;
-    private final Map<BlobId, Region> data = new LinkedHashMap<>();
-    private final Map<BlobId, Region> checksums = new LinkedHashMap<>();
+    private final BlobTraffic traffic;
+    private final @Nullable DiskCache disk;
+    /** Soft references, because these caches are outside the {@link MemoryBudget}. */
+    private final Map<BlobId, SoftReference<Region>> data = new LinkedHashMap<>();
+    private final Map<BlobId, SoftReference<Region>> checksums = new LinkedHashMap<>();
 
-    BlobReads(BlobStore store, long inode) {
-        this(store, inode, new PieceArrays());
+    /** Creates reads that bypass the disk cache. */
+    BlobReads(BlobStore store, long inode, BlobTraffic traffic) {
+        this(store, inode, traffic, new PieceArrays(), null);
     }
 
-    BlobReads(BlobStore store, long inode, PieceArrays arrays) {
+    BlobReads(BlobStore store, long inode, BlobTraffic traffic, PieceArrays arrays, @Nullable DiskCache disk) {
+        this.traffic = traffic;
+        this.disk = disk;
         this.arrays = arrays;
         this.store = store;
         this.inode = inode;
@@ -74,6 +82,26 @@ final class BlobReads {
         }
         long from = wantedFrom - wantedFrom % BLOCK_BYTES;
         long to = wantedTo + Math.min(dataEnd - wantedTo, Math.floorMod(-wantedTo, BLOCK_BYTES));
+        return disk == null ? fetchBlocks(blob, dataEnd, from, to) : readThrough(disk, blob, dataEnd, from, to);
+    }
+
+    /** Reads blocks from the disk cache, and fetches the range from the first to the last missing one. */
+    private Region readThrough(DiskCache cache, BlobId blob, long dataEnd, long from, long to) throws IOException {
+        byte[] bytes = arrays.take(Math.toIntExact(to - from));
+        BitSet missing = cache.read(blob, from, bytes);
+        if (!missing.isEmpty()) {
+            Region fetched = fetchBlocks(blob, dataEnd, from + (long) missing.nextSetBit(0) * BLOCK_BYTES,
+                    Math.min(to, from + (long) missing.length() * BLOCK_BYTES));
+            cache.write(blob, fetched.from, fetched.to, fetched.bytes);
+            System.arraycopy(fetched.bytes, 0, bytes, (int) (fetched.from - from), (int) (fetched.to - fetched.from));
+            arrays.offer(ByteBuffer.wrap(fetched.bytes));
+        }
+        return new Region(from, to, bytes);
+    }
+
+    /** Fetches whole blocks from the store, and verifies them. */
+    private Region fetchBlocks(BlobId blob, long dataEnd, long from, long to) throws IOException {
+        long tableBytes = BlobFormat.checksumBytes(dataEnd);
         long first = from / BLOCK_BYTES * CHECKSUM_BYTES;
         long last = BlobFormat.checksumBytes(to);
         Region sums = cached(checksums, blob, dataEnd + first, dataEnd + last);
@@ -103,6 +131,7 @@ final class BlobReads {
     private Region fetch(BlobId blob, long from, long to) throws IOException {
         try {
             byte[] bytes = arrays.take(Math.toIntExact(to - from));
+            traffic.countRead(bytes.length);
             store.read(blob, from, bytes);
             return new Region(from, to, bytes);
         } catch (NoSuchFileException e) {
@@ -122,14 +151,16 @@ final class BlobReads {
                 "blob " + blob + " in " + store + " " + problem);
     }
 
-    private synchronized @Nullable Region cached(Map<BlobId, Region> cache, BlobId blob, long from, long to) {
-        Region region = cache.get(blob);
+    private synchronized @Nullable Region cached(Map<BlobId, SoftReference<Region>> cache, BlobId blob, long from,
+            long to) {
+        SoftReference<Region> reference = cache.get(blob);
+        Region region = reference == null ? null : reference.get();
         return region != null && region.from <= from && to <= region.to ? region : null;
     }
 
-    private synchronized void cache(Map<BlobId, Region> cache, BlobId blob, Region region) {
+    private synchronized void cache(Map<BlobId, SoftReference<Region>> cache, BlobId blob, Region region) {
         cache.remove(blob);
-        cache.put(blob, region);
+        cache.put(blob, new SoftReference<>(region));
         if (cache.size() > CACHED_BLOBS) {
             cache.remove(cache.keySet().iterator().next());
         }

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * A packer of ascending ranges of a file into new blobs. It uploads a full blob while it fills the next one. After a failure it can only be closed.
+ * A packer of ascending ranges of a file into new blobs. It uploads full blobs while it fills the next one. After a failure it can only be closed.
  * Closing it aborts the uploads that were not {@link #committed}. Not thread-safe.
  */
 final class BlobWriter implements AutoCloseable {
     /** The size up to which a buffer needs no reservation. */
     private static final int SMALL_BYTES = 1 << 20;
     private static final int FIRST_BYTES = 8 << 10;
-    private static final int MAX_IN_FLIGHT = 2;
+    private static final int MAX_IN_FLIGHT = 4;
     private static final byte[] NO_BUFFER = {};
 
     /** A range of the file that follows the previous one in the buffer. */
@@ -66,6 +66,14 @@ final class BlobWriter implements AutoCloseable {
             done += count;
         }
         isUsable = true;
+    }
+
+    /** Uploads the start of an array as one blob, without copying it. The writer must be empty, and the array needs room for the checksums. */
+    Extent writeBlob(long fileOffset, byte[] bytes, int length) throws IOException {
+        buffer = bytes;
+        filled = length;
+        runs.add(new Run(fileOffset, length));
+        return flush().get(0);
     }
 
     /** Writes the next {@code length} bytes of a stream. */
@@ -133,7 +141,9 @@ final class BlobWriter implements AutoCloseable {
         byte[] bytes = buffer;
         int dataBytes = filled;
         Transfer<BlobId> transfer = new Transfer<>(() -> {
-            store.write(blob, bytes, BlobFormat.seal(blob, bytes, dataBytes));
+            int length = BlobFormat.seal(blob, bytes, dataBytes);
+            contents.traffic().countWrite(length);
+            store.write(blob, bytes, length);
             return blob;
         });
         inFlight.add(new Upload(transfer, reservedBytes));

@@ -58,7 +58,7 @@ final class Compaction {
             return false;
         }
         ExtentPages pages = new ExtentPages(contents, inode, 0, Long.MAX_VALUE, first);
-        BlobReads reads = new BlobReads(store, inode);
+        BlobReads reads = new BlobReads(store, inode, contents.traffic());
         boolean continuesRun = false;
         long bytes = 0;
         int count = 0;

@@ -5,9 +5,9 @@ import io.nokv.fsmeta.api.ContentPage;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A seekable stream of one version of a file. It returns only verified bytes, and zeros for holes. The longer it is read in sequence, the further it
- * reads ahead. Only {@link #read(long, byte[], int, int)} is thread-safe.
+ * reads ahead. Only the reads at a given offset and {@link #duplicate} are thread-safe.
  */
 public final class ContentReader extends InputStream {
     /** The size of the first request after a seek. A piece of this size needs no reservation. */
@@ -24,6 +24,7 @@ public final class ContentReader extends InputStream {
     /** The read-ahead, in pieces of the largest size. */
     private static final int LARGE_PIECES_AHEAD = 3;
     private static final int MAX_PIECES_AHEAD = 16;
+    private static final byte[] ZEROS = new byte[8 << 10];
 
     /** A piece that has been requested. The transfer is null for a hole. */
     private record Request(long from, long to, @Nullable Transfer<ByteBuffer> transfer, long reservedBytes) {}
@@ -42,6 +43,7 @@ public final class ContentReader extends InputStream {
     private long position;
     /** The offset from which the stream has been read in sequence. */
     private long sequenceFrom;
+    private long readAheadLimit = Long.MAX_VALUE;
     private volatile boolean isClosed;
 
     ContentReader(ByteSource source, Executor executor, ContentPage first, long from, long to) {
@@ -51,6 +53,21 @@ public final class ContentReader extends InputStream {
         this.end = Math.min(to, first.content().size());
         this.position = from;
         this.sequenceFrom = from;
+    }
+
+    /** Returns another stream of the same version, at offset 0. It sends no request. */
+    public ContentReader duplicate() {
+        return new ContentReader(source.duplicate(), executor, first, 0, end);
+    }
+
+    /** Requests no bytes beyond an offset before they are read. */
+    public void limitReadAhead(long offset) {
+        readAheadLimit = offset;
+    }
+
+    /** Returns whether the byte at an offset is buffered or being fetched. */
+    public boolean hasRequested(long offset) {
+        return !requests.isEmpty() && requests.getFirst().from <= offset && offset < requests.getLast().to;
     }
 
     /** Returns the content with its first page of extents. */
@@ -115,10 +132,39 @@ public final class ContentReader extends InputStream {
         } else if (!fill(length)) {
             return -1;
         }
-        int count = (int) Math.min(length, currentTo - position);
-        copy(current, position - currentFrom, into, offset, count);
+        return take(ByteBuffer.wrap(into, offset, length));
+    }
+
+    /** Fills a buffer from the stream, or puts fewer bytes at the end of the file. */
+    public void readFully(ByteBuffer into) throws IOException {
+        while (into.hasRemaining() && fill(into.remaining())) {
+            take(into);
+        }
+    }
+
+    /** Copies from the current piece, and returns the number of bytes. */
+    private int take(ByteBuffer into) {
+        int count = (int) Math.min(into.remaining(), currentTo - position);
+        copy(current, position - currentFrom, into, count);
         position += count;
         return count;
+    }
+
+    /** Writes the rest of the stream from its own buffers, which {@code out} must neither change nor keep. It reads ahead from the start. */
+    @Override
+    public long transferTo(OutputStream out) throws IOException {
+        long start = position;
+        while (fill(end - position)) {
+            int count = (int) Math.min(currentTo - position, current == null ? ZEROS.length : MIN_PIECE_BYTES);
+            if (current == null) {
+                out.write(ZEROS, 0, count);
+            } else {
+                out.write(current.array(), current.arrayOffset() + current.position() + (int) (position - currentFrom),
+                        count);
+            }
+            position += count;
+        }
+        return position - start;
     }
 
     /** Reads at an offset without moving the stream. Returns {@code length}, fewer at the end of the file, or -1 beyond it. */
@@ -128,23 +174,32 @@ public final class ContentReader extends InputStream {
         if (length > 0 && fileOffset >= end) {
             return -1;
         }
-        int total = (int) Math.max(0, Math.min(length, end - fileOffset));
+        ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
+        readFully(fileOffset, buffer);
+        return buffer.position() - offset;
+    }
+
+    /** Fills a buffer from an offset without moving the stream, or puts fewer bytes at the end of the file. */
+    public void readFully(long fileOffset, ByteBuffer into) throws IOException {
+        requireOpen(fileOffset);
+        int total = (int) Math.max(0, Math.min(into.remaining(), end - fileOffset));
         for (int done = 0; done < total;) {
             long from = fileOffset + done;
             ByteSource.Piece piece = source.plan(from, from + Math.min(total - done, source.maxPieceBytes()));
             int count = (int) Math.min(total - done, piece.to() - from);
             Callable<ByteBuffer> bytes = piece.bytes();
-            copy(bytes == null ? null : new Transfer<>(bytes).await(), 0, into, offset + done, count);
+            copy(bytes == null ? null : new Transfer<>(bytes).await(), 0, into, count);
             done += count;
         }
-        return total;
     }
 
-    private static void copy(@Nullable ByteBuffer from, long skipped, byte[] into, int offset, int count) {
-        if (from == null) {
-            Arrays.fill(into, offset, offset + count, (byte) 0);
-        } else {
-            from.get(from.position() + (int) skipped, into, offset, count);
+    private static void copy(@Nullable ByteBuffer from, long skipped, ByteBuffer into, int count) {
+        if (from != null) {
+            into.put(from.array(), from.arrayOffset() + from.position() + (int) skipped, count);
+            return;
+        }
+        for (int left = count; left > 0; left -= ZEROS.length) {
+            into.put(ZEROS, 0, Math.min(left, ZEROS.length));
         }
     }
 
@@ -169,10 +224,10 @@ public final class ContentReader extends InputStream {
         sequenceFrom = isSequential ? Math.min(sequenceFrom, position) : position;
         try {
             long pieceBytes = Math.max(Math.max(MIN_PIECE_BYTES, wanted), 4 * (position - sequenceFrom));
-            if (requests.isEmpty() && !request(position, pieceBytes)) {
-                request(position, MIN_PIECE_BYTES);
+            while (requests.isEmpty() && !request(position, pieceBytes)) {
+                pieceBytes = Math.max(MIN_PIECE_BYTES, Math.min(pieceBytes, source.maxPieceBytes()) / 4);
             }
-            readAhead(pieceBytes);
+            readAhead(pieceBytes, wanted);
             Request piece = requests.getFirst();
             current = piece.transfer == null ? null : piece.transfer.await();
             currentFrom = piece.from;
@@ -184,13 +239,12 @@ public final class ContentReader extends InputStream {
         }
     }
 
-    private void readAhead(long pieceBytes) throws IOException {
+    private void readAhead(long pieceBytes, long wanted) throws IOException {
         long sequence = position - sequenceFrom;
-        long distance = sequence < MIN_PIECE_BYTES
-                ? 0
-                : Math.min(4 * sequence, (long) LARGE_PIECES_AHEAD * source.maxPieceBytes());
         long currentEnd = requests.getFirst().to;
-        for (long next = requests.getLast().to; next < end && next - currentEnd < distance
+        long distance = Math.min((long) LARGE_PIECES_AHEAD * source.maxPieceBytes(),
+                Math.max(wanted - (currentEnd - position), sequence < MIN_PIECE_BYTES ? 0 : 4 * sequence));
+        for (long next = requests.getLast().to; next < Math.min(end, readAheadLimit) && next - currentEnd < distance
                 && requests.size() <= MAX_PIECES_AHEAD && request(next, pieceBytes); next = requests.getLast().to) {
             Transfer<ByteBuffer> transfer = requests.getLast().transfer;
             if (transfer != null) {
@@ -201,12 +255,14 @@ public final class ContentReader extends InputStream {
 
     /** Adds a piece, and returns false if there is no memory for it. */
     private boolean request(long from, long bytes) throws IOException {
+        long limit = from < readAheadLimit ? Math.min(end, readAheadLimit) : end;
         ByteSource.Piece piece = source.plan(from,
-                from + Math.min(end - from, Math.min(bytes, source.maxPieceBytes())));
+                from + Math.min(limit - from, Math.min(bytes, source.maxPieceBytes())));
         Callable<ByteBuffer> read = piece.bytes();
-        long size = piece.to() - from;
-        long reserved = read == null || (requests.isEmpty() && Math.min(bytes, size) <= MIN_PIECE_BYTES) ? 0 : size;
-        if (reserved > 0 && !memory.tryReserve(reserved)) {
+        long reserved = piece.memoryBytes();
+        if (read == null || (requests.isEmpty() && Math.min(bytes, piece.to() - from) <= MIN_PIECE_BYTES)) {
+            memory.charge(reserved);
+        } else if (!memory.tryReserve(reserved)) {
             return false;
         }
         requests.add(new Request(from, piece.to(), read == null ? null : new Transfer<>(read), reserved));

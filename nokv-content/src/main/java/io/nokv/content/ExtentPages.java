@@ -10,6 +10,8 @@ final class ExtentPages {
     private final MountContents contents;
     private final long inode;
     private final long end;
+    private final ContentPage first;
+    private final long firstFrom;
     private ContentPage page;
     private long pageFrom;
 
@@ -18,8 +20,15 @@ final class ExtentPages {
         this.contents = contents;
         this.inode = inode;
         this.end = end;
+        this.first = first;
+        this.firstFrom = from;
         this.page = first;
         this.pageFrom = from;
+    }
+
+    /** Returns the same extents with a cached page of their own. It does not wait for a page that is being loaded. */
+    ExtentPages duplicate() {
+        return new ExtentPages(contents, inode, firstFrom, end, first);
     }
 
     /** Returns the first extent that ends after an offset, or null. */

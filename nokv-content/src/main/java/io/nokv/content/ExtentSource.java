@@ -8,14 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The bytes of a file with extents. A file without any needs no blob store. */
 final class ExtentSource implements ByteSource {
-    private final Stores stores;
+    /** A smaller extent is read together with its neighbours. */
+    private static final int LARGE_EXTENT_BYTES = 1 << 20;
+    private static final int MAX_SCATTERED_BYTES = 8 << 20;
+
+    private final MountContents contents;
     private final long inode;
     private final ExtentPages extents;
     private final PieceArrays arrays = new PieceArrays();
     private volatile @Nullable BlobReads blobs;
 
-    ExtentSource(Stores stores, long inode, ExtentPages extents) {
-        this.stores = stores;
+    ExtentSource(MountContents contents, long inode, ExtentPages extents) {
+        this.contents = contents;
         this.inode = inode;
         this.extents = extents;
     }
@@ -27,21 +31,44 @@ final class ExtentSource implements ByteSource {
             return new Piece(from, extent == null ? to : Math.min(to, extent.offset()), null);
         }
         Extent wanted = extent.clip(from, to);
+        BlobReads reads = blobs();
+        if (wanted.end() < to && wanted.length() < LARGE_EXTENT_BYTES) {
+            ScatteredRead scattered = gather(wanted, from + Math.min(to - from, MAX_SCATTERED_BYTES));
+            if (scattered.end() > wanted.end()) {
+                return scattered.toPiece(reads, contents.background().transfers());
+            }
+        }
         // The rest of the last block is read anyway, and the next piece then starts at a block.
         long rest = Math.floorMod(-(wanted.blobOffset() + wanted.length()), BlobFormat.BLOCK_BYTES);
         Extent piece = extent.clip(from, wanted.end() + Math.min(rest, extent.end() - wanted.end()));
-        BlobReads reads = blobs();
-        return new Piece(from, piece.end(), () -> reads.read(piece));
+        return new Piece(from, piece.end(), () -> reads.read(piece),
+                (contents.cache() == null ? 1 : 2) * piece.length());
+    }
+
+    private ScatteredRead gather(Extent first, long to) {
+        ScatteredRead scattered = new ScatteredRead(first.offset(), to);
+        Extent next = first;
+        while (next != null && next.offset() < to && next.length() < LARGE_EXTENT_BYTES
+                && scattered.add(next.clip(scattered.end(), to))) {
+            next = scattered.end() < to ? extents.atOrAfter(scattered.end()) : null;
+        }
+        return scattered;
+    }
+
+    @Override
+    public ByteSource duplicate() {
+        return new ExtentSource(contents, inode, extents.duplicate());
     }
 
     private synchronized BlobReads blobs() throws IOException {
         BlobReads reads = blobs;
         if (reads == null) {
+            Stores stores = contents.stores();
             BlobStore store = stores.find();
             if (store == null) {
                 throw new MissingBytesException(MissingBytesException.Kind.MISSING, inode, stores.noStore());
             }
-            reads = new BlobReads(store, inode, arrays);
+            reads = new BlobReads(store, inode, contents.traffic(), arrays, contents.cache());
             blobs = reads;
         }
         return reads;

@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -18,8 +17,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +31,7 @@ public final class MountContents implements AutoCloseable {
 
     private static final Duration RELEASE_POLL = Duration.ofSeconds(5);
     private static final Duration RELEASE_GRACE = Duration.ofHours(1);
+    private static final int SPARE_UPLOAD_ARRAYS = 32;
 
     /** A step of background work. */
     public interface Task {
@@ -42,13 +40,15 @@ public final class MountContents implements AutoCloseable {
 
     /** The state that the results of {@link #using} share. */
     private record Shared(ContentOptions options, Stores stores, Background background, Leases leases,
-            ReleaseConsumer releases, Set<Long> queuedCompactions) {}
+            ReleaseConsumer releases, CompactionQueue compactions, BlobTraffic traffic, PieceArrays uploadArrays) {}
 
     private final Namespace namespace;
     private final String mount;
     private final Shared shared;
+    private final @Nullable DiskCache cache;
 
-    private MountContents(Namespace namespace, String mount, Shared shared) {
+    private MountContents(Namespace namespace, String mount, Shared shared, @Nullable DiskCache cache) {
+        this.cache = cache;
         this.namespace = namespace;
         this.mount = mount;
         this.shared = shared;
@@ -65,12 +65,18 @@ public final class MountContents implements AutoCloseable {
         return new MountContents(namespace, mount,
                 new Shared(options, stores, background, new Leases(namespace.contents(), mount, background),
                         new ReleaseConsumer(namespace.contents(), mount, stores, RELEASE_GRACE),
-                        ConcurrentHashMap.newKeySet()));
+                        new CompactionQueue(background), new BlobTraffic(), new PieceArrays(SPARE_UPLOAD_ARRAYS)),
+                null);
     }
 
     /** Returns a view that reads and changes files through another client of the same database. Closing a view closes all. */
     public MountContents using(Namespace client) {
-        return new MountContents(client, mount, shared);
+        return new MountContents(client, mount, shared, cache);
+    }
+
+    /** Returns a view that reads blobs through a cache, or through none. The caller closes the cache. */
+    public MountContents cachingIn(@Nullable DiskCache diskCache) {
+        return new MountContents(namespace, mount, shared, diskCache);
     }
 
     /** Opens a file at a version, such as that of a snapshot; 0 selects the latest. */
@@ -89,7 +95,12 @@ public final class MountContents implements AutoCloseable {
 
     /** Opens the bytes between two offsets of a file, and fetches the first of them. The stream ends early if the file does. */
     public ContentReader read(long inode, long from, long to, long version) throws IOException {
-        ContentReader reader = open(inode, from, to, page(inode, from, to, version));
+        return read(inode, from, to, page(inode, from, to, version));
+    }
+
+    /** Opens a range like {@link #read(long, long, long, long)}, given a page of the content that starts at or before {@code from}. */
+    public ContentReader read(long inode, long from, long to, ContentPage first) throws IOException {
+        ContentReader reader = open(inode, from, to, first);
         reader.fill(Math.min(to - from, 1 << 20));
         return reader;
     }
@@ -165,18 +176,7 @@ public final class MountContents implements AutoCloseable {
 
     /** Runs {@link #compact} in the background. */
     public void compactLater(long inode) {
-        if (shared.queuedCompactions.add(inode)) {
-            shared.background.compact("compact inode " + inode + " of mount " + mount, () -> {
-                shared.queuedCompactions.remove(inode);
-                try {
-                    compact(inode);
-                } catch (NamespaceException e) {
-                    if (e.reason() != Reason.NOT_FOUND) {
-                        throw e;
-                    }
-                }
-            });
-        }
+        shared.compactions.add(this, inode);
     }
 
     /** Verifies that the store belongs to the mount, deletes the blobs of the release queue, and returns their number. */
@@ -250,6 +250,19 @@ public final class MountContents implements AutoCloseable {
 
     public String mount() {
         return mount;
+    }
+
+    public BlobTraffic traffic() {
+        return shared.traffic;
+    }
+
+    @Nullable
+    DiskCache cache() {
+        return cache;
+    }
+
+    PieceArrays uploadArrays() {
+        return shared.uploadArrays;
     }
 
     ContentOptions options() {

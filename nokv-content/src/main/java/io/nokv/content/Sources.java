@@ -31,7 +31,7 @@ final class Sources {
             return new PrefixSource(content.data().length, LOCAL_PIECE_BYTES,
                     (offset, into) -> System.arraycopy(content.data(), (int) offset, into, 0, into.length));
         } else if (content.kind() == Content.Kind.EXTENTS) {
-            return new ExtentSource(contents.stores(), inode, new ExtentPages(contents, inode, from, to, first));
+            return new ExtentSource(contents, inode, new ExtentPages(contents, inode, from, to, first));
         } else if (content.kind() == Content.Kind.LOCATION) {
             return location(contents, inode, content, first.version(), attributes);
         }

@@ -30,6 +30,7 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -122,14 +123,18 @@ class ReadWriteTest {
             default -> {
                 files.requireExtents(inode);
                 try (PendingWrites pending = files.pendingWrites(inode)) {
+                    int next = 0;
                     for (int i = random.nextInt(10); i >= 0; i--) {
                         byte[] piece = bytes(random.nextLong(), 1 + random.nextInt(1 << random.nextInt(19)));
-                        int at = random.nextInt(1 << (15 + random.nextInt(6)));
+                        int at = random.nextBoolean() ? next : random.nextInt(1 << (15 + random.nextInt(6)));
+                        next = at + piece.length;
                         pending.write(ByteBuffer.wrap(piece), at);
                         model = Arrays.copyOf(model, Math.max(model.length, at + piece.length));
                         System.arraycopy(piece, 0, model, at, piece.length);
                         if (random.nextInt(8) == 0) {
                             pending.seal(); // As before a commit that fails.
+                        } else if (random.nextInt(16) == 0) {
+                            pending.unseal();
                         }
                     }
                     byte[] seen = Arrays.copyOf(before, model.length);
@@ -155,7 +160,9 @@ class ReadWriteTest {
                 byte[] found = new byte[length];
                 assertArrayEquals(expected, Arrays.copyOf(found, Math.max(0, reader.read(from, found, 0, length))));
                 try (ContentReader range = files.read(inode, from, from + length, 0)) {
-                    assertArrayEquals(expected, range.readAllBytes());
+                    ByteArrayOutputStream out = new ByteArrayOutputStream();
+                    assertEquals(expected.length, range.transferTo(out));
+                    assertArrayEquals(expected, out.toByteArray());
                 }
             }
         }
@@ -179,6 +186,40 @@ class ReadWriteTest {
                 }
             });
         }
+    }
+
+    @Test
+    void consecutiveWritesAreUploadedBeforeTheSealAndOverwrittenBlobsAreReleased() throws IOException {
+        long inode = createFile(files, "/file", MountContents.EMPTY);
+        byte[] model = bytes(1, 300_000);
+        try (PendingWrites pending = files.pendingWrites(inode)) {
+            for (int at = 0; at < model.length; at += 10_000) {
+                pending.write(ByteBuffer.wrap(model, at, 10_000), at);
+            }
+            Await.until("four uploads", () -> blobSizes(files).size() == 4);
+            Arrays.fill(model, 0, 75_000, (byte) 1);
+            pending.write(ByteBuffer.wrap(model, 0, 75_000), 0);
+            change(files, inode, new ContentChange.Write(pending.seal()));
+            pending.committed();
+        }
+        assertEquals(5, files.traffic().writes());
+        database.assertBlobsLeft(files, 4);
+        assertArrayEquals(model, files.readAll(inode, 0));
+    }
+
+    @Test
+    void aFailedBackgroundUploadFailsTheSealAndIsRepeated() throws IOException {
+        long inode = createFile(files, "/file", MountContents.EMPTY);
+        byte[] model = bytes(1, 150_000);
+        Files.delete(directory);
+        try (PendingWrites pending = files.pendingWrites(inode)) {
+            pending.write(ByteBuffer.wrap(model), 0);
+            assertThrows(IOException.class, pending::seal);
+            Files.createDirectory(directory);
+            change(files, inode, new ContentChange.Write(pending.seal()));
+            pending.committed();
+        }
+        assertArrayEquals(model, files.readAll(inode, 0));
     }
 
     @Test

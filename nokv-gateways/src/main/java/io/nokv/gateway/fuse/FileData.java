@@ -104,25 +104,31 @@ final class FileData {
                 : readable.read(attributes.inode(), 0);
     }
 
-    /** Returns {@code length} bytes, or fewer at the end of the file. */
-    byte[] read(Node node, long handle, long offset, int length) throws IOException {
+    /** Puts {@code length} bytes into a buffer, or fewer at the end of the file. */
+    void read(Node node, long handle, long offset, int length, ByteBuffer out) throws IOException {
         requireCurrent(node.file().handle(handle));
-        return readCurrent(node, offset, length);
+        out.position(out.position() + fill(node, handle, offset, out.slice(out.position(), length)));
     }
 
     /** Reads like {@link #read}, without a handle. */
     byte[] readCurrent(Node node, long offset, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        return Arrays.copyOf(bytes, fill(node, ReadStreams.NO_HANDLE, offset, ByteBuffer.wrap(bytes)));
+    }
+
+    /** Reads into a buffer from its index 0, and returns the number of bytes. */
+    private int fill(Node node, long handle, long offset, ByteBuffer bytes) throws IOException {
         FileState file = node.file();
         file.lock.readLock().lock();
         try {
-            byte[] bytes = file.reader.read(attributes -> open(file, attributes), node.known(), offset, length);
+            file.reader.read(attributes -> open(file, attributes), node.known(), handle, offset, bytes);
             WriteBatch pending = file.pending;
             if (pending != null) {
-                // The array stays zero between the stored size and a pending write beyond it.
-                bytes = Arrays.copyOf(bytes, Math.clamp(pending.writes.end() - offset, bytes.length, length));
+                // The file has zeros between the stored size and a pending write beyond it.
+                bytes.put(new byte[Math.clamp(pending.writes.end() - offset - bytes.position(), 0, bytes.remaining())]);
                 pending.writes.overlay(bytes, offset);
             }
-            return bytes;
+            return bytes.position();
         } finally {
             file.lock.readLock().unlock();
         }
@@ -168,6 +174,45 @@ final class FileData {
     void beginChange(Node node, PendingReply reply) {
         reply.enter(PendingReply.Stage.KILLABLE);
         reply.ifAbandoned(() -> cache.discard(node));
+    }
+
+    /** Commits the pending writes of a file, and returns the references of a range for {@link #paste}. */
+    SharedRange share(Node node, long handle, long offset, long length) {
+        requireCurrent(node.file().handle(handle));
+        flush(node);
+        return SharedRange.read(readable, node, offset, length);
+    }
+
+    /** Commits a range of a file at an offset of this one, after the pending writes. */
+    void paste(Node node, long handleNumber, long offset, SharedRange range, PendingReply reply) throws IOException {
+        FileState file = node.file();
+        FileState.Handle handle = file.handle(handleNumber);
+        file.lock.writeLock().lock();
+        try {
+            flush(node);
+            long current = session.current().id();
+            requireNoError(file, handle);
+            requireExtents(node);
+            beginChange(node, reply);
+            boolean overwrites = offset < node.known().size();
+            long fence = file.owners.isEmpty() ? current : file.session;
+            List<Operation> steps = new ArrayList<>(List.of(new Mutation.Open(mount, node.inode(), fence)));
+            steps.addAll(range.writeTo(mount, node.inode(), offset, Node.now()));
+            node.saw(commits.change(node, steps, true, null));
+            node.extendedTo(offset + range.length());
+            file.session = fence;
+            if (overwrites) {
+                contents.compactLater(node.inode());
+            }
+        } catch (NamespaceException e) {
+            // The kernel then copies with ordinary writes, which recover from a released blob, an ended session or a file that became inline.
+            throw e.reason() == Reason.BLOB_NOT_FOUND || e.reason() == Reason.SESSION_NOT_FOUND
+                    || e.reason() == Reason.INVALID_ARGUMENT
+                            ? new Errno.Refusal(Errno.EOPNOTSUPP)
+                            : e;
+        } finally {
+            file.lock.writeLock().unlock();
+        }
     }
 
     /** Commits the writes of any files while there are too many. The caller must hold no file's lock. */

@@ -48,10 +48,10 @@ final class FileRequests implements KernelMount.FileSystem {
             case Protocol.READ -> {
                 long handle = r.nextLong();
                 long offset = r.nextLong();
-                byte[] bytes = data.read(inodes.get(r.inode()), handle, offset, r.nextInt());
-                r.answer().put(bytes);
+                data.read(inodes.get(r.inode()), handle, offset, r.nextInt(), r.answer());
             }
             case Protocol.WRITE -> write(r);
+            case Protocol.COPY_FILE_RANGE -> copy(r);
             case Protocol.FLUSH -> close(r);
             case Protocol.FSYNC -> data.sync(inodes.get(r.inode()), r.nextLong());
             case Protocol.RELEASE -> release(r);
@@ -141,6 +141,25 @@ final class FileRequests implements KernelMount.FileSystem {
         r.answer().putInt(size).putInt(0);
     }
 
+    private void copy(Request r) throws IOException {
+        long sourceHandle = r.nextLong();
+        long sourceOffset = r.nextLong();
+        Node target = inodes.get(r.nextInode());
+        long targetHandle = r.nextLong();
+        long targetOffset = r.nextLong();
+        int mode = target.known().mode();
+        if (Node.withoutPrivileges(mode) != mode) {
+            throw new Errno.Refusal(Errno.EOPNOTSUPP); // Only a WRITE says whether its user may keep these bits.
+        }
+        r.reply().enter(PendingReply.Stage.REPEATABLE);
+        SharedRange range = data.share(inodes.get(r.inode()), sourceHandle, sourceOffset, r.nextLong());
+        if (range.length() > 0) {
+            data.dropPrivileges(target, false, r.reply());
+            data.paste(target, targetHandle, targetOffset, range, r.reply());
+        }
+        r.answer().putInt((int) range.length()).putInt(0);
+    }
+
     private void close(Request r) {
         long handle = r.nextLong();
         r.skip(8);
@@ -159,6 +178,7 @@ final class FileRequests implements KernelMount.FileSystem {
             }
             locks.released(node, handle);
         } finally {
+            node.file().reader.release(handle);
             files.release(node, handle);
         }
     }

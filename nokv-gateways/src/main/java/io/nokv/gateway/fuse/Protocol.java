@@ -43,6 +43,7 @@ final class Protocol {
     static final int BATCH_FORGET = 42;
     static final int READDIRPLUS = 44;
     static final int RENAME2 = 45;
+    static final int COPY_FILE_RANGE = 47;
     static final int SYNCFS = 50;
 
     // What INIT agrees on.

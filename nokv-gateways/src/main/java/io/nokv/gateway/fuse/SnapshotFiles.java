@@ -129,10 +129,11 @@ final class SnapshotFiles implements KernelMount.FileSystem {
                         .putInt(Protocol.OPEN_KEEP_CACHE).putInt(0);
             }
             case Protocol.READ -> {
-                CachedReader reader = find(readers, r.nextLong());
+                long handle = r.nextLong();
                 long offset = r.nextLong();
-                byte[] bytes = readBytes(reader, attributes(r), offset, r.nextInt());
-                r.answer().put(bytes);
+                int length = r.nextInt();
+                ByteBuffer out = r.answer();
+                readBytes(handle, attributes(r), offset, out.limit(out.position() + length));
             }
             case Protocol.OPENDIR -> r.answer()
                     .putLong(register(listings, new SnapshotListing(namespace.contents(), snapshot, inodes, r.inode())))
@@ -166,14 +167,20 @@ final class SnapshotFiles implements KernelMount.FileSystem {
      * Reads from S3 on a virtual thread, so that no more requests compete for the CPU than there are cores. Many runnable threads would starve the JIT
      * compiler, and the S3 client would stay interpreted. A read of a local file would block its carrier thread, so it stays on the request's thread.
      */
-    private byte[] readBytes(CachedReader reader, Attributes file, long offset, int length) throws IOException {
+    private void readBytes(long handle, Attributes file, long offset, ByteBuffer out) throws IOException {
+        CachedReader reader = find(readers, handle);
         if (!isRemote) {
-            return reader.read(this::open, file, offset, length);
+            reader.read(this::open, file, handle, offset, out);
+            return;
         }
-        FutureTask<byte[]> read = new FutureTask<>(() -> reader.read(this::open, file, offset, length));
+        ByteBuffer bytes = ByteBuffer.allocate(out.remaining()); // Only this thread may access the reply.
+        FutureTask<ByteBuffer> read = new FutureTask<>(() -> {
+            reader.read(this::open, file, handle, offset, bytes);
+            return bytes.flip();
+        });
         Thread.startVirtualThread(read);
         try {
-            return read.get();
+            out.put(read.get());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the read of inode " + file.inode() + " was interrupted");

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.content.DiskCache;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,6 +42,9 @@ public final class FuseCommand extends GatewayCommand {
     @Option(names = "--read-only", description = "Rejects all changes through this file system.")
     private boolean readOnly;
 
+    @Mixin
+    private CacheOptions cacheOptions = new CacheOptions();
+
     FuseCommand(Terminal terminal) {
         super(terminal);
     }
@@ -58,6 +63,7 @@ public final class FuseCommand extends GatewayCommand {
                     "cannot mount on " + mountPoint + ": it is not a directory; create it, or run umount on it "
                             + "if an earlier nokv fuse was killed");
         }
+        cacheOptions.validate(mountPoint);
     }
 
     @Override
@@ -67,12 +73,13 @@ public final class FuseCommand extends GatewayCommand {
 
     @Override
     void serve(Backend backend) throws IOException, InterruptedException {
-        try (FuseMount fuse = snapshot == null
-                ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
-                        backend.contents(), mountPoint,
-                        new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics()))
-                : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
-                        backend.contents(), mountPoint, backend.metrics())) {
+        try (DiskCache cache = cacheOptions.open();
+                FuseMount fuse = snapshot == null
+                        ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
+                                backend.contents().cachingIn(cache), mountPoint,
+                                new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics()))
+                        : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
+                                backend.contents().cachingIn(cache), mountPoint, backend.metrics())) {
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
             fuse.awaitUnmount();
         }

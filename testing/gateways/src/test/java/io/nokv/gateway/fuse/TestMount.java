@@ -54,11 +54,11 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
         return of(contents, () -> FuseMount.mount(client, () -> {}, snapshot, contents, mountPoint));
     }
 
-    private interface Mounting {
+    interface Mounting {
         FuseMount mount() throws IOException;
     }
 
-    private static TestMount of(MountContents contents, Mounting mounting) throws IOException {
+    static TestMount of(MountContents contents, Mounting mounting) throws IOException {
         try {
             return new TestMount(mounting.mount(), contents);
         } catch (IOException e) {
