@@ -23,6 +23,7 @@ import io.nokv.server.cli.namespace.RemoveCommand;
 import io.nokv.server.cli.namespace.SnapshotCommand;
 import io.nokv.server.cli.namespace.TrashCommand;
 import io.nokv.server.cli.sql.McpCommand;
+import io.nokv.server.cli.sql.PostgresModeCommand;
 import io.nokv.server.cli.sql.SqlCommand;
 import io.nokv.server.cli.sql.UserCommand;
 import io.nokv.server.cli.support.HelpOption;
@@ -71,7 +72,8 @@ final class NokvCommand implements Runnable {
             new Group("Back up and restore",
                     List.of(BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class)),
             new Group("Operate servers",
-                    List.of(ClusterCommand.class, MigrateCommand.class, ConfigCommand.class, DoctorCommand.class,
+                    List.of(ClusterCommand.class, MigrateCommand.class, ConfigCommand.class, PostgresModeCommand.class,
+                            DoctorCommand.class,
                             StatsCommand.class, FsckCommand.class)),
             new Group("Inspect internals",
                     List.of(ManifestCommand.class, VlogCommand.class, ExecutionCommand.class, AuthorityCommand.class)));

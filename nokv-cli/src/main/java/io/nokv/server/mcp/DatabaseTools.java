@@ -172,7 +172,7 @@ public final class DatabaseTools implements AutoCloseable {
         try (Connection connection = connect()) {
             DatabaseMetaData all = connection.getMetaData();
             String table = "";
-            try (ResultSet columns = all.getColumns(null, connection.getSchema(), "%", "%")) {
+            try (ResultSet columns = all.getColumns(null, null, "%", "%")) {
                 while (columns.next()) {
                     String name = columns.getString("TABLE_NAME");
                     if (!name.equals(table)) {

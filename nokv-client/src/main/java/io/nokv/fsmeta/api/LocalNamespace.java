@@ -53,6 +53,20 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "dropDetached");
     }
 
+    /** Returns whether the database is in PostgreSQL mode. Only SQL interprets the mode. */
+    default boolean isPostgresMode() {
+        return false;
+    }
+
+    /**
+     * Stores PostgreSQL mode permanently. It needs a superuser. Idempotent.
+     *
+     * @throws NamespaceException UNSUPPORTED until all nodes of a cluster run release 0.6.0 or later
+     */
+    default void enablePostgresMode() {
+        throw NamespaceException.notImplemented(this, "enablePostgresMode");
+    }
+
     default AdvisoryLockSource rowLocks() {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support advisory locks");
     }

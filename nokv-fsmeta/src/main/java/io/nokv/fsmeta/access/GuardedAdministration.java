@@ -19,6 +19,17 @@ import java.util.function.LongConsumer;
 /** The calls for mounts, quotas, indexes, authorities and the whole database of a {@link GuardedNamespace}. */
 interface GuardedAdministration extends GuardedCalls {
     @Override
+    default boolean isPostgresMode() {
+        rights().requireUser();
+        return all().isPostgresMode();
+    }
+
+    @Override
+    default void enablePostgresMode() {
+        guard().administer("enable PostgreSQL mode").enablePostgresMode();
+    }
+
+    @Override
     default Mount registerMount(String name) {
         return guard().administer("register mounts").registerMount(name);
     }

@@ -24,6 +24,9 @@ import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.table.TableRestores;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MarkerRecord;
+import io.nokv.fsmeta.record.RowKind;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -34,6 +37,22 @@ interface ExecutorAdministration extends ExecutorCalls {
     default StoredViews storedViews() {
         NamespaceParts all = parts();
         return new ViewTable(all.runner, all.attempts, all.mounts, all.users, gate()::call, gate()::change);
+    }
+
+    @Override
+    default boolean isPostgresMode() {
+        return gate().call(() -> parts().viewAt(0).get(Keys.postgresMode()) != null);
+    }
+
+    @Override
+    default void enablePostgresMode() {
+        gate().change(() -> {
+            parts().runner.requireFormat(6, "PostgreSQL mode");
+            return parts().attempts.run(txn -> {
+                txn.put(Keys.postgresMode(), MarkerRecord.encode(RowKind.POSTGRES_MODE));
+                return true;
+            });
+        });
     }
 
     @Override

@@ -169,6 +169,11 @@ public final class Keys {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.EXACT_SNAPSHOTS);
     }
 
+    /** Returns the key of the marker that a database has once it is in PostgreSQL mode. */
+    public static byte[] postgresMode() {
+        return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.POSTGRES_MODE);
+    }
+
     /** Returns the key of the {@link RestoreRecord}. */
     public static byte[] restore() {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.RESTORE);

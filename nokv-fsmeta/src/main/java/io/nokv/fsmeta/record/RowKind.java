@@ -11,7 +11,8 @@ public enum RowKind {
     DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y'),
     RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v'), BLOB('b'), CONTENT('c'), DROP('d'),
     HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), TOTALS('t'), UPLOAD('u'), COLUMN_INDEX('y'),
-    BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'), DRAFT('f'),
+    BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'),
+    POSTGRES_MODE('m'), DRAFT('f'),
     RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z');
 
     private final int letter;
@@ -64,6 +65,7 @@ public enum RowKind {
             case 's' -> SNAPSHOT_SCHEDULE;
             case 'w' -> SNAPSHOT_TOTALS;
             case 'x' -> EXACT_SNAPSHOTS;
+            case 'm' -> POSTGRES_MODE;
             case 'f' -> DRAFT;
             case 'g' -> RECORDED_PATH;
             case 'h' -> HORIZON;

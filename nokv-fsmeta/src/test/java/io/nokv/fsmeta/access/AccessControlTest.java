@@ -174,7 +174,7 @@ class AccessControlTest {
         refusals.remove("registerMount");
         refusals.remove("retireMount");
         refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase", "retention.keepsHistory",
-                "retention.setKeepsHistory"));
+                "retention.setKeepsHistory", "isPostgresMode", "enablePostgresMode"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);
         assertEquals(List.of(), access.as("outsider").mounts());
@@ -192,7 +192,7 @@ class AccessControlTest {
                         "createIndex",
                         "dropIndex",
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
-                        "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached",
+                        "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached", "enablePostgresMode",
                         "setLock", "renewSession",
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",

@@ -8,6 +8,7 @@ import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointOptions;
 import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.type.Dialect;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -123,7 +124,9 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     /** The same with another port for clients of PostgreSQL. ConfigException. */
     public NokvConfig withPostgresPort(int port) {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
-                new PostgresSection(port, postgres.replicaPort(), postgres.dialect(), postgres.defaults()), grpc, http,
+                new PostgresSection(port, postgres.replicaPort(), postgres.dialect(), postgres.defaults(),
+                        postgres.mode()),
+                grpc, http,
                 cluster, tls,
                 adminPasswordFile,
                 insecure, log, users, backup, tokens, avatica);
@@ -218,9 +221,9 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param statementTimeoutMillis limit of statements when neither they nor their connection name one; 0 for none
      * @param idleTimeoutMillis sessions without a request for so long are closed
      * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
-     * @param dialect of sessions that do not choose one, in both SQL protocols
+     * @param dialect of sessions that do not choose one, in both SQL protocols; null for the database's default
      * @param tempFileBytes the disk space of all temporary tables and spilled rows, in both SQL protocols
-     * @param readCommitted the default of the setting {@code nokv.read_committed}, in both SQL protocols
+     * @param readCommitted the default of the setting {@code nokv.read_committed}, in both SQL protocols; null for the database's default
      */
     public record JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
             Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
@@ -246,8 +249,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             idleTimeoutMillis = IDLE_TIMEOUT_MILLIS.of(idleTimeoutMillis);
             replicaPort = REPLICA_PORT.of(replicaPort);
             tempFileBytes = TEMP_FILE_BYTES.of(tempFileBytes);
-            dialect = dialect == null ? "nokv" : checkedDialect("jdbc.dialect", dialect);
-            readCommitted = Boolean.TRUE.equals(readCommitted);
+            dialect = dialect == null ? null : checkedDialect("jdbc.dialect", dialect);
         }
 
         static String checkedDialect(String field, String dialect) {
@@ -265,9 +267,21 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                     tempFileBytes, null);
         }
 
+        /** Returns whether a request for READ COMMITTED takes effect. */
+        public boolean grantsReadCommitted(boolean postgresMode) {
+            return readCommitted == null ? postgresMode : readCommitted;
+        }
+
         /** Returns the settings with which the sessions of the JDBC port and the console start. */
         public Map<String, String> sessionDefaults() {
-            return Map.of(Dialect.SETTING, dialect, SettingRegistry.READ_COMMITTED, readCommitted.toString());
+            Map<String, String> values = new HashMap<>();
+            if (dialect != null) {
+                values.put(Dialect.SETTING, dialect);
+            }
+            if (readCommitted != null) {
+                values.put(SettingRegistry.READ_COMMITTED, readCommitted.toString());
+            }
+            return values;
         }
 
         public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,

@@ -12,8 +12,9 @@ import java.util.Map;
  * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
  * @param dialect of sessions that do not choose one; null for that of {@code jdbc}
  * @param defaults whether {@link ConfigLayers} selects the dialect {@code postgresql} for this port, and {@code jdbc.readCommitted}, unless they are set
+ * @param mode whether a new database is created in PostgreSQL mode
  */
-public record PostgresSection(Integer port, Integer replicaPort, String dialect, Boolean defaults) {
+public record PostgresSection(Integer port, Integer replicaPort, String dialect, Boolean defaults, Boolean mode) {
     static final Bounds PORT = Bounds.port("postgres.port", PostgresOptions.DEFAULT_PORT);
     static final Bounds REPLICA_PORT = Bounds.port("postgres.replicaPort", 0);
 
@@ -22,22 +23,24 @@ public record PostgresSection(Integer port, Integer replicaPort, String dialect,
         replicaPort = REPLICA_PORT.of(replicaPort);
         dialect = dialect == null ? null : NokvConfig.JdbcSection.checkedDialect("postgres.dialect", dialect);
         defaults = Boolean.TRUE.equals(defaults);
+        mode = Boolean.TRUE.equals(mode);
     }
 
     public PostgresSection(Integer port, Integer replicaPort, String dialect) {
-        this(port, replicaPort, dialect, null);
+        this(port, replicaPort, dialect, null, null);
     }
 
     /** Returns the dialect of the sessions that do not choose one. */
-    public String effectiveDialect(NokvConfig.JdbcSection jdbc) {
-        return dialect == null ? jdbc.dialect() : dialect;
+    public String effectiveDialect(NokvConfig.JdbcSection jdbc, boolean postgresMode) {
+        return sessionDefaults(jdbc).getOrDefault(Dialect.SETTING, postgresMode ? "postgresql" : "nokv");
     }
 
-    /** Returns the settings with which the port's sessions start. It omits the dialect {@code nokv}, so that LIKE keeps this port's escapes. */
+    /** Returns the settings with which the port's sessions start. */
     public Map<String, String> sessionDefaults(NokvConfig.JdbcSection jdbc) {
         Map<String, String> values = new HashMap<>(jdbc.sessionDefaults());
-        String chosen = effectiveDialect(jdbc);
-        values.compute(Dialect.SETTING, (_, _) -> chosen.equals("nokv") ? null : chosen);
+        if (dialect != null) {
+            values.put(Dialect.SETTING, dialect);
+        }
         return values;
     }
 }

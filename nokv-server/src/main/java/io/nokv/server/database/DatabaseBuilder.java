@@ -122,8 +122,13 @@ final class DatabaseBuilder {
                 options.namespace().withColumnFileBytes(columnFileBytes)));
         LocalNamespace served = forClients.apply(executor);
         if (executor.mountNames().isEmpty()) {
+            // The mount comes last, so that a crash leaves a database that still counts as new.
+            if (options.postgresMode()) {
+                executor.enablePostgresMode();
+            }
             executor.registerMount(options.mount());
         }
+        SharedLayers.checkMode(executor, options.postgresMode());
         NokvSqlEngine sql = own(SharedLayers.openSql(served, ports, options.tempFileBytes(), null));
         return new Database(shown, ports, opened, store, executor, served, sql);
     }

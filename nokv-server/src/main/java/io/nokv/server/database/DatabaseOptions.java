@@ -20,9 +20,10 @@ import java.nio.file.Path;
  * @param mount registered when the database is new; default of SQL sessions
  * @param tempFileBytes the space for the temporary files of SQL
  * @param columnFileBytes the disk space of the column cache
+ * @param postgresMode whether a new database is created in PostgreSQL mode
  */
 public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
-        long tempFileBytes, long columnFileBytes) {
+        long tempFileBytes, long columnFileBytes, boolean postgresMode) {
     /**
      * The rows of a directory share what is up to its group ({@link io.nokv.fsmeta.record.Keys#groupPrefix}): five bytes, the mount's
      * number and the group's, as they are stored. A listing passes over tables that have nothing of it.
@@ -45,6 +46,12 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
         this(engine, transactions, trashMillis, mount, tempFileBytes, NokvConfig.defaults().engine().columnFileBytes());
     }
 
+    /** Creates options without PostgreSQL mode. */
+    public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
+            long tempFileBytes, long columnFileBytes) {
+        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, false);
+    }
+
     /** As configured. */
     public static DatabaseOptions of(NokvConfig config) {
         EngineOptions engine = EngineOptions.defaults().withMemtableBytes(config.engine().memtableBytes())
@@ -52,7 +59,8 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
                 .withRowCacheBytes(config.engine().rowCacheBytes()).withPrefix(Family.WRITE, DIRECTORIES)
                 .withMaxOpenFiles(DescriptorBudget.ofProcess().cachedFiles());
         return new DatabaseOptions(engine, KvOptions.defaults().withRetentionMillis(config.retentionMillis()),
-                config.trashMillis(), config.mount(), config.jdbc().tempFileBytes(), config.engine().columnFileBytes());
+                config.trashMillis(), config.mount(), config.jdbc().tempFileBytes(), config.engine().columnFileBytes(),
+                config.postgres().mode());
     }
 
     /** At most half of the heap that this process has, which may be less than that of the server that the sizes are for. */
@@ -76,22 +84,23 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
     }
 
     DatabaseOptions withEngine(EngineOptions other) {
-        return new DatabaseOptions(other, transactions, trashMillis, mount, tempFileBytes, columnFileBytes);
+        return new DatabaseOptions(other, transactions, trashMillis, mount, tempFileBytes, columnFileBytes,
+                postgresMode);
     }
 
     /** Returns options for a server's store in {@code directory}: its files fit the size of the disk, and it has a reserve. */
     DatabaseOptions withDiskReserve(Path directory) {
         return new DatabaseOptions(engine.fittedTo(directory.toFile().getTotalSpace()).withDiskReserve(), transactions,
-                trashMillis, mount, tempFileBytes, columnFileBytes);
+                trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode);
     }
 
     DatabaseOptions withRetentionMillis(long millis) {
         return new DatabaseOptions(engine, transactions.withRetentionMillis(millis), trashMillis, mount, tempFileBytes,
-                columnFileBytes);
+                columnFileBytes, postgresMode);
     }
 
     DatabaseOptions withTrashMillis(long millis) {
-        return new DatabaseOptions(engine, transactions, millis, mount, tempFileBytes, columnFileBytes);
+        return new DatabaseOptions(engine, transactions, millis, mount, tempFileBytes, columnFileBytes, postgresMode);
     }
 
     /** Returns options for a command that reads each block about once, so that the default block cache would only take memory. */

@@ -55,4 +55,12 @@ public final class SharedLayers {
                 new StatsGroup("nokv_fsmeta_quota", () -> namespace.stats().quota()),
                 new StatsGroup("nokv_fsmeta_mount", () -> namespace.stats().mount()));
     }
+
+    /** Logs a warning if the configuration requests PostgreSQL mode for a database that was created without it. */
+    public static void checkMode(LocalNamespace namespace, boolean requested) {
+        if (requested && !namespace.isPostgresMode()) {
+            System.getLogger(SharedLayers.class.getName()).log(System.Logger.Level.WARNING,
+                    "postgres.mode applies only to a new database, and this one exists already; to switch it, run nokv postgres-mode");
+        }
+    }
 }

@@ -26,7 +26,8 @@ final class SqlDefaultsCheck {
     }
 
     static Finding check(NokvConfig config) {
-        return check(config.postgres().effectiveDialect(config.jdbc()), config.jdbc().readCommitted());
+        boolean mode = config.postgres().mode();
+        return check(config.postgres().effectiveDialect(config.jdbc(), mode), config.jdbc().grantsReadCommitted(mode));
     }
 
     private static Finding check(String dialect, boolean readCommitted) {
@@ -40,8 +41,8 @@ final class SqlDefaultsCheck {
         return differences.isEmpty()
                 ? Finding.ok("sql", "the PostgreSQL port uses the dialect postgresql, and READ COMMITTED takes effect")
                 : Finding.warning("sql",
-                        String.join(", and ", differences) + ", unlike with the Debian package and the Helm chart",
-                        "start the server with --postgres-defaults, or set postgres.defaults, unless your programs rely "
+                        String.join(", and ", differences) + ", unlike in PostgreSQL",
+                        "run nokv postgres-mode, and remove the configured dialects and jdbc.readCommitted, unless your programs rely "
                                 + "on the earlier behavior");
     }
 }

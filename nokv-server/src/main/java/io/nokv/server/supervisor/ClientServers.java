@@ -2,7 +2,10 @@ package io.nokv.server.supervisor;
 
 import io.grpc.InsecureServerCredentials;
 import io.nokv.base.error.Closer;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.login.FailedLogins;
+import io.nokv.base.port.Clock;
+import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
@@ -18,6 +21,7 @@ import io.nokv.server.avatica.AvaticaAddOn;
 import io.nokv.server.avatica.AvaticaListener;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.config.PostgresSection;
 import io.nokv.server.console.ConsoleClients;
 import io.nokv.server.console.Statements;
 import io.nokv.server.database.ServedDatabase;
@@ -48,12 +52,16 @@ import java.util.function.Supplier;
  * dedicated store has none of these ports, and knows its users for operators alone. Thread-safe.
  */
 public final class ClientServers {
+    private static final long MODE_WAIT_NANOS = 200_000_000L;
+
     private final String host;
     private final ServedDatabase database;
     private final Readiness readiness;
     private final boolean mountNames;
-    private final String sqlDefaults;
+    private final NokvConfig.JdbcSection jdbcConfig;
+    private final PostgresSection postgresConfig;
     private final StatementMetrics statements = new StatementMetrics();
+    private volatile boolean isPostgresMode;
     private Statements running;
     private SlowOperations slow;
     private AccessControl access;
@@ -73,11 +81,8 @@ public final class ClientServers {
         this.host = config.listen();
         this.database = database;
         this.mountNames = config.http().mountNames();
-        this.sqlDefaults = new Exposition()
-                .metric("nokv_sql_defaults_info", "gauge", "Always 1. The labels give the defaults of SQL sessions.")
-                .sample(1, "postgres_dialect", config.postgres().effectiveDialect(config.jdbc()), "read_committed",
-                        config.jdbc().readCommitted().toString())
-                .toString();
+        this.jdbcConfig = config.jdbc();
+        this.postgresConfig = config.postgres();
     }
 
     /**
@@ -262,10 +267,30 @@ public final class ClientServers {
     public String metrics(boolean mounts) {
         String ofClients = areListening()
                 ? RpcMetricsText.of(grpc.metrics())
-                        + statements.text(jdbc.connectionCount() + postgres.connectionCount()) + sqlDefaults
+                        + statements.text(jdbc.connectionCount() + postgres.connectionCount()) + sqlDefaults()
                         + quotas.metrics()
                 : "";
         return ofClients + (mounts ? ofMounts() : "");
+    }
+
+    /** Waits only briefly for the stored mode, because metrics must be available when the database is not. */
+    private String sqlDefaults() {
+        Clock clock = database.ports().clock();
+        long end = clock.monotonicNanos() + MODE_WAIT_NANOS;
+        boolean mode;
+        try {
+            mode = isPostgresMode
+                    || TimeLimit.within(() -> end - clock.monotonicNanos(), database.namespace()::isPostgresMode);
+        } catch (NamespaceException | NokvException _) {
+            return "";
+        }
+        isPostgresMode = mode;
+        return new Exposition()
+                .metric("nokv_sql_defaults_info", "gauge", "Always 1. The labels give the defaults of SQL sessions.")
+                .sample(1, "postgres_dialect", postgresConfig.effectiveDialect(jdbcConfig, mode), "read_committed",
+                        Boolean.toString(jdbcConfig.grantsReadCommitted(mode)))
+                .metric("nokv_sql_postgres_mode", "gauge", "1 if the database is in PostgreSQL mode.")
+                .sample(mode ? 1 : 0).toString();
     }
 
     private String ofMounts() {

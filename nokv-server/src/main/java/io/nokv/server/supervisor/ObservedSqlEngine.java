@@ -288,6 +288,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public boolean isPostgresMode() {
+            return executor.isPostgresMode();
+        }
+
+        @Override
         public boolean holdsRowLocks() {
             return executor.holdsRowLocks();
         }

@@ -37,6 +37,9 @@ public interface SessionState {
 
     ZoneId zone();
 
+    /** Returns the value of {@code now()} for a statement that starts at this time. In PostgreSQL mode it is the start of the transaction. */
+    long nowMillis(long statementMillis);
+
     boolean readOnly();
 
     /** Returns the limit for the wait for one lock, or 0 for none. */

@@ -3,17 +3,51 @@ package io.nokv.sql.api;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What DatabaseMetaData tells. Immutable.
  *
  * @param schema of names without one
- * @param twins other schemas with the same tables
+ * @param twins the other schemas with the built-in tables
+ * @param tables the built-in relations, and those of users unless it {@link #separatesSchemas}
+ * @param defined users' relations if it does
  */
-public record SqlCatalog(String schema, List<String> twins, List<Table> tables, List<Function> functions) {
+public record SqlCatalog(String schema, List<String> twins, List<Table> tables, List<Function> functions,
+        List<Table> defined) {
     /** The type of a temporary table. */
     public static final String TEMPORARY_TABLE = "LOCAL TEMPORARY";
+
+    private static final String BUILT_IN_SCHEMA = "NOKV";
+
+    public SqlCatalog(String schema, List<String> twins, List<Table> tables, List<Function> functions) {
+        this(schema, twins, tables, functions, List.of());
+    }
+
+    /** Returns a catalog with a further schema, which has only users' relations. */
+    public SqlCatalog withDefaultSchema(String name) {
+        return new SqlCatalog(name, Stream.concat(Stream.of(schema), twins.stream()).toList(), tables, functions,
+                defined);
+    }
+
+    /** Returns whether users' relations have a schema of their own. */
+    public boolean separatesSchemas() {
+        return twins.contains(BUILT_IN_SCHEMA);
+    }
+
+    /** Returns the schemas in which a name without one is looked up. The last one has the built-in tables and functions. */
+    public List<String> searchPath() {
+        return separatesSchemas() ? List.of(schema, BUILT_IN_SCHEMA) : List.of(schema);
+    }
+
+    /** Returns the relations of a schema of this catalog. A user's table belongs to one mount, so only the default schema has it. */
+    public List<Table> tablesIn(String name) {
+        if (!name.equals(schema)) {
+            return tables.stream().filter(table -> table.definition() == null).toList();
+        }
+        return separatesSchemas() ? defined : tables;
+    }
 
     /**
      * @param primaryKey column names in key order; empty for views

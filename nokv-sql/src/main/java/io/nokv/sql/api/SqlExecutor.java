@@ -82,6 +82,9 @@ public interface SqlExecutor extends AutoCloseable {
     /** Returns the settings that ALTER USER has stored for the session's user. */
     Map<String, String> userSettings();
 
+    /** Returns whether the database was in PostgreSQL mode when this executor was opened. */
+    boolean isPostgresMode();
+
     /** Returns whether the database is a replica that rejects all changes. */
     boolean isReplica();
 

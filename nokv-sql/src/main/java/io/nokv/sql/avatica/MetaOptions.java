@@ -18,7 +18,7 @@ import java.util.Map;
  * @param statementTimeoutMillis limit of statements when neither they nor their connection name one; 0 for none
  * @param keptFrameBytes heap for rows that were sent and may have to be sent again, of all connections together
  * @param begun remembers transactions of which the client's driver does not know
- * @param dialect of sessions that do not choose one
+ * @param dialect of sessions that do not choose one; {@code NOKV} leaves the choice to {@code settings} and the database
  * @param settings the defaults of other settings
  */
 public record MetaOptions(String defaultMount, String productVersion, int maxConnections,
@@ -100,7 +100,9 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
     /** Returns the values with which a session starts. */
     Map<String, String> defaultSettings() {
         Map<String, String> values = new HashMap<>(settings);
-        values.putIfAbsent(Dialect.SETTING, dialect.label());
+        if (dialect != Dialect.NOKV) {
+            values.putIfAbsent(Dialect.SETTING, dialect.label());
+        }
         values.put("statement_timeout", Long.toString(Math.min(statementTimeoutMillis, Integer.MAX_VALUE)));
         return values;
     }

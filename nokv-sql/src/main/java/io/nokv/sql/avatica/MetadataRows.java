@@ -43,7 +43,7 @@ final class MetadataRows {
     }
 
     private boolean ours(Meta.Pat schema) {
-        return Like.matches(schema, catalog.schema());
+        return Like.matches(schema, catalog.searchPath().getLast());
     }
 
     /** A table in one of the schemas that have it. */
@@ -60,24 +60,26 @@ final class MetadataRows {
      * once.
      */
     private List<Found> tables(Meta.Pat schema, Meta.Pat name) {
-        List<String> schemas = schema.s == null ? List.of(catalog.schema()) : schemaNames(schema);
-        return schemas.stream()
-                .flatMap(s -> catalog.tables().stream().filter(t -> isIn(s, t) && Like.matches(name, t.name()))
-                        .sorted(Comparator.comparing(SqlCatalog.Table::name)).map(t -> new Found(s, t)))
-                .toList();
+        return (schema.s == null ? inSearchPath() : in(schemaNames(schema)))
+                .filter(found -> Like.matches(name, found.table().name())).toList();
     }
 
-    /** A user's table belongs to one mount, so only the default schema has it. */
-    private boolean isIn(String schema, SqlCatalog.Table table) {
-        return table.definition() == null || schema.equals(catalog.schema());
+    private Stream<Found> in(List<String> schemas) {
+        return schemas.stream().flatMap(s -> catalog.tablesIn(s).stream()
+                .sorted(Comparator.comparing(SqlCatalog.Table::name)).map(t -> new Found(s, t)));
+    }
+
+    /** Omits the built-in tables that a user's relation hides. */
+    private Stream<Found> inSearchPath() {
+        return in(catalog.searchPath()).filter(found -> found.schema().equals(catalog.schema())
+                || catalog.defined().stream().noneMatch(own -> own.name().equalsIgnoreCase(found.table().name())));
     }
 
     private List<Found> table(String schema, String name) {
-        String wanted = schema == null || schema.isEmpty() ? catalog.schema() : schema;
-        return schemaNames(Meta.Pat.of(null)).stream().filter(wanted::equalsIgnoreCase)
-                .flatMap(s -> catalog.tables().stream().filter(t -> isIn(s, t) && t.name().equalsIgnoreCase(name))
-                        .map(t -> new Found(s, t)))
-                .toList();
+        return (schema == null || schema.isEmpty()
+                ? inSearchPath()
+                : in(schemaNames(Meta.Pat.of(null)).stream().filter(schema::equalsIgnoreCase).toList()))
+                .filter(found -> found.table().name().equalsIgnoreCase(name)).toList();
     }
 
     Answer catalogs() {
@@ -91,7 +93,7 @@ final class MetadataRows {
 
     Answer tableTypes() {
         List<Object> rows = new ArrayList<>();
-        catalog.tables().stream().map(SqlCatalog.Table::type).distinct().sorted().forEach(t -> rows.add(row(t)));
+        inSearchPath().map(found -> found.table().type()).distinct().sorted().forEach(t -> rows.add(row(t)));
         return new Answer(columns("TABLE_TYPE", String.class), rows);
     }
 
@@ -199,7 +201,7 @@ final class MetadataRows {
                         int kind = f.table()
                                 ? DatabaseMetaData.functionReturnsTable
                                 : DatabaseMetaData.functionNoTable;
-                        rows.add(row(null, catalog.schema(), f.name(), f.signature() + ": " + f.remarks(),
+                        rows.add(row(null, catalog.searchPath().getLast(), f.name(), f.signature() + ": " + f.remarks(),
                                 (short) kind, f.name()));
                     });
         }

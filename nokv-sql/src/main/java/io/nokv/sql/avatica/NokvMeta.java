@@ -274,7 +274,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     }
 
     private static void checkSchema(String wanted, SqlCatalog catalog) {
-        if (wanted == null || wanted.isEmpty() || wanted.equalsIgnoreCase(catalog.schema())) {
+        if (wanted == null || wanted.isEmpty() || catalog.searchPath().stream().anyMatch(wanted::equalsIgnoreCase)) {
             return;
         }
         if (catalog.twins().stream().anyMatch(wanted::equalsIgnoreCase)) {

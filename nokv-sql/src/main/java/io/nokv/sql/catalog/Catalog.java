@@ -31,11 +31,17 @@ public final class Catalog {
     /** The same tables, with the rows of every mount. */
     public static final String ALL_MOUNTS = "ALL_MOUNTS";
 
+    /** The schema of users' tables and views in PostgreSQL mode. */
+    public static final String PUBLIC = "PUBLIC";
+
+    /** The tables through which SQL changes files. */
+    private static final List<String> FILE_TABLES = List.of("files", "entries", "dentries", "inodes", "xattrs");
+
     private Catalog() {}
 
     /** Returns whether a schema has the permanent tables and stored views. PostgreSQL's tools call it {@code public}. */
     public static boolean isStoredSchema(String schema) {
-        return schema.equalsIgnoreCase(SCHEMA) || schema.equalsIgnoreCase("public");
+        return schema.equalsIgnoreCase(SCHEMA) || schema.equalsIgnoreCase(PUBLIC);
     }
 
     /** @param operators of the table functions. For Calcite: a root with four schemas; no functions, nothing that could load a class by name. */
@@ -111,6 +117,16 @@ public final class Catalog {
     public static boolean isReserved(String schema, String table) {
         return has(schema, table) && !(schema.equalsIgnoreCase(SCHEMA) && Arrays.stream(NamespaceTable.values())
                 .anyMatch(each -> each.yieldsToViews() && each.tableName().equalsIgnoreCase(table)));
+    }
+
+    /** Returns whether no permanent table or stored view can have this name, even in PostgreSQL mode. */
+    public static boolean isProtected(String table) {
+        return FILE_TABLES.stream().anyMatch(table::equalsIgnoreCase) || SystemTable.find(null, table) != null;
+    }
+
+    /** Returns whether a built-in table has this name, and a user's relation can have it too in PostgreSQL mode. */
+    public static boolean isShareable(String table) {
+        return has(SCHEMA, table) && !isProtected(table);
     }
 
     /** For DatabaseMetaData. */

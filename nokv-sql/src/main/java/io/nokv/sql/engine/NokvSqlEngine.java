@@ -69,6 +69,8 @@ public final class NokvSqlEngine implements SqlEngine {
     private final ReentrantLock coldPlanner = new ReentrantLock(true);
     private volatile boolean warmingUp;
     private volatile boolean hasPlannedFragment;
+    /** Cached once it is true, because the mode is permanent. */
+    private volatile boolean isPostgresMode;
     private volatile boolean closed;
 
     private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, long tempFileBytes, boolean plain,
@@ -138,11 +140,16 @@ public final class NokvSqlEngine implements SqlEngine {
         requireOpen();
         try {
             CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
-                    .call(() -> seen.mount(options.mount()));
+                    .call(() -> {
+                        if (!isPostgresMode && namespace.isPostgresMode()) {
+                            isPostgresMode = true;
+                        }
+                        return seen.mount(options.mount());
+                    });
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
-        return new SessionExecutor(this, options, seen, administers);
+        return new SessionExecutor(this, options, seen, administers, isPostgresMode);
     }
 
     /**

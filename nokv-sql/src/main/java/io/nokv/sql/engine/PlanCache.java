@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
@@ -35,7 +36,7 @@ final class PlanCache {
 
     /** @param mount empty unless the plan depends on the tables of a mount */
     private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
-            String mount) {}
+            SearchPath path, String mount) {}
 
     private final Function<Dialect, SqlPlanner> newPlanner;
     private final Map<Dialect, SqlPlanner> planners = new ConcurrentHashMap<>();
@@ -58,7 +59,8 @@ final class PlanCache {
 
     /** Parses the statement unless it has a cached plan. */
     void checkSyntax(String sql, BooleanSupplier cancelled) {
-        if (plans.getIfPresent(new Key(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, "")) == null) {
+        if (plans.getIfPresent(
+                new Key(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, SearchPath.SHARED, "")) == null) {
             try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
                 planner(Dialect.NOKV).checkSyntax(sql, cancelled, planning);
             }
@@ -68,12 +70,12 @@ final class PlanCache {
     /** Plans on a miss, without holding anything: two sessions may plan the same text once each. */
     Prepared get(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
             StoredRelations stored, BooleanSupplier cancelled) {
-        Key shared = new Key(sql, declared, dialect, temporary, "");
+        Key shared = new Key(sql, declared, dialect, temporary, stored.searchPath(), "");
         Prepared plan = plans.getIfPresent(shared);
         if (plan != null && plan.hasCurrentViews(stored)) {
             return plan;
         }
-        Key ofMount = new Key(sql, declared, dialect, temporary, stored.mount());
+        Key ofMount = new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.mount());
         plan = plans.getIfPresent(ofMount);
         if (plan != null && plan.hasCurrentViews(stored) && plan.tables().areCurrent(stored)) {
             return plan;
@@ -82,7 +84,8 @@ final class PlanCache {
         try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
             PlannedStatement planned = planner(dialect).plan(sql, declared, relations, cancelled, planning);
             TableUses tables = uses(planned, relations);
-            plan = new Prepared(planned, declared, dialect, temporary, relations.usedViews(), relations.absentViews(),
+            plan = new Prepared(planned, declared, dialect, stored.searchPath(), temporary, relations.usedViews(),
+                    relations.absentViews(),
                     tables, relations.versionParameters(), new SharedReservation(memory.sessions(),
                             planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()));
         }

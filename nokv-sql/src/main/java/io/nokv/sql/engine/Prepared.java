@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
@@ -27,7 +28,8 @@ import java.util.stream.IntStream;
  * @param versions the indexes of the parameters that are versions
  * @param memory the size of the plan, which is reserved while the cache or a session keeps it
  */
-record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
+record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, SearchPath path,
+        TempDefinitions temporary,
         Map<String, ViewDefinition> views, Set<String> absentViews, TableUses tables, BitSet versions,
         SharedReservation memory) implements PreparedSql {
     @Override

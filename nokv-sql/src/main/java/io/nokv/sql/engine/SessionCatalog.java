@@ -27,14 +27,16 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
         own.tables().values().forEach(table -> tables.add(shown(table)));
         own.views().values().forEach(view -> tables.add(view.shown()));
         try {
-            Stream.concat(builtIn.tables().stream(), views.all().stream().map(ViewDefinition::shown))
+            Stream.concat(builtIn.tablesIn(builtIn.schema()).stream(), views.all().stream().map(ViewDefinition::shown))
                     .filter(table -> !own.has(table.name())).forEach(tables::add);
             permanent.get().stream().filter(table -> !own.has(table.name())).map(SessionCatalog::shown)
                     .forEach(tables::add);
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
-        return new SqlCatalog(builtIn.schema(), builtIn.twins(), tables, builtIn.functions());
+        return builtIn.separatesSchemas()
+                ? new SqlCatalog(builtIn.schema(), builtIn.twins(), builtIn.tables(), builtIn.functions(), tables)
+                : new SqlCatalog(builtIn.schema(), builtIn.twins(), tables, builtIn.functions());
     }
 
     private static SqlCatalog.Table shown(TableDefinition table) {

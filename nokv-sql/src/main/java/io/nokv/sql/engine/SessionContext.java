@@ -9,6 +9,7 @@ import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -48,6 +49,8 @@ final class SessionContext {
     /** The permanent tables of the running statement, or null. */
     private @Nullable TableUses uses;
     private boolean forbidsStaleReads;
+    private SearchPath searchPath = SearchPath.SHARED;
+    private @Nullable String parsedSearchPath;
 
     SessionContext(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
             BooleanSupplier administers) {
@@ -75,6 +78,15 @@ final class SessionContext {
 
     Dialect dialect() {
         return Dialect.of(state().values(), options.ofPostgres());
+    }
+
+    SearchPath searchPath() {
+        String text = state().values().getOrDefault("search_path", "");
+        if (!text.equals(parsedSearchPath)) {
+            searchPath = SearchPath.of(state().values());
+            parsedSearchPath = text;
+        }
+        return searchPath;
     }
 
     void attach(SessionState ofSession) {

@@ -18,6 +18,7 @@ import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.IndexChanges;
@@ -29,6 +30,7 @@ import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.UserStatement;
@@ -63,6 +65,7 @@ final class SessionExecutor implements SqlExecutor {
     private final StoredViewDefinitions views;
     private final SessionPlans plans;
     private final TempCommands tempCommands;
+    private final boolean isPostgresMode;
     private boolean inBatch;
     /** Whether the next execution is a later row of a batch. All its rows start from one version. */
     private boolean continuesBatch;
@@ -73,7 +76,8 @@ final class SessionExecutor implements SqlExecutor {
      * @param administers whether it is one of an administrator at present
      */
     SessionExecutor(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
-            BooleanSupplier administers) {
+            BooleanSupplier administers, boolean isPostgresMode) {
+        this.isPostgresMode = isPostgresMode;
         this.engine = engine;
         this.namespace = namespace;
         this.context = new SessionContext(engine, options, namespace, administers);
@@ -99,6 +103,7 @@ final class SessionExecutor implements SqlExecutor {
     public PreparedSql prepare(String sql, List<Column.Type> declared) {
         requireOpen();
         return switch (StatementParser.definition(sql)) {
+            case ParsedStatement.EnablePostgresMode _ -> new EnablePostgresMode(sql);
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
             case RelationStatement.CreateTableAs table ->
@@ -143,6 +148,7 @@ final class SessionExecutor implements SqlExecutor {
             return switch (statement) {
                 case DirectChange change -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
                         () -> changes.changeDirectly(change, statementId, timeoutMillis));
+                case EnablePostgresMode enable -> enable.execute(context);
                 case PreparedUserStatement prepared -> changeUsers(prepared.statement(), statementId, timeoutMillis);
                 case PreparedIndexStatement prepared -> changeIndexes(prepared.statement(), statementId, timeoutMillis);
                 case PreparedRelationStatement prepared -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
@@ -237,7 +243,8 @@ final class SessionExecutor implements SqlExecutor {
 
     private Object[] bind(List<Object> parameters, PlannedStatement plan) {
         Object[] bound = ParameterValues.bind(
-                RelativeTimes.resolve(parameters, plan.parameters(), engine.ports().clock()::wallMillis,
+                RelativeTimes.resolve(parameters, plan.parameters(),
+                        () -> context.state().nowMillis(engine.ports().clock().wallMillis()),
                         context.state().zone()),
                 plan.parameters(), context.state().zone(),
                 engine.serverMemory().rows());
@@ -392,6 +399,11 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
+    public boolean isPostgresMode() {
+        return isPostgresMode;
+    }
+
+    @Override
     public boolean isReplica() {
         return namespace.isReadOnly();
     }
@@ -417,13 +429,13 @@ final class SessionExecutor implements SqlExecutor {
 
     @Override
     public SqlCatalog catalog() {
-        return new SessionCatalog(new SessionViews(context).definitions(), context.temporary).extend(engine.catalog(),
+        return new SessionCatalog(new SessionViews(context).definitions(), context.temporary).extend(builtInCatalog(),
                 context::tables);
     }
 
     @Override
     public SqlCatalog builtInCatalog() {
-        return engine.catalog();
+        return isPostgresMode ? engine.catalog().withDefaultSchema(Catalog.PUBLIC) : engine.catalog();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -83,6 +84,10 @@ final class SessionPlans {
         }
     }
 
+    SearchPath searchPath() {
+        return context.searchPath();
+    }
+
     boolean hasStoredView(String name) {
         try {
             return unbound.view(name) != null;
@@ -98,7 +103,7 @@ final class SessionPlans {
         if (name.mayBeTemporary() && own.has(name.name())) {
             return own.tables().get(name.name());
         }
-        TableDefinition.Stored stored = name.mayBeStored()
+        TableDefinition.Stored stored = name.mayBeStored() && !searchPath().hidesTable(name.schema(), name.name())
                 ? unbound.table(new TableUses.Reference(name.name(), null))
                 : null;
         return stored == null ? null : DefinitionCodec.decode(stored.mount(), stored.table());
@@ -186,7 +191,8 @@ final class SessionPlans {
         TempDefinitions definitions = temporary.current().definitions();
         TableUses tables = prepared.tables();
         StoredRelations stored = tables.isHistorical() ? bound(prepared, bind.apply(prepared)) : unbound;
-        if (prepared.temporary().equals(definitions) && prepared.hasCurrentViews(stored)
+        if (prepared.temporary().equals(definitions) && prepared.path() == searchPath()
+                && prepared.hasCurrentViews(stored)
                 && (!(hasFailed || tables.wasStale() || tables.isHistorical()) || tables.areCurrent(stored))) {
             return prepared;
         }
@@ -231,7 +237,10 @@ final class SessionPlans {
                     .failure("cannot drop, rename or change the type of a column of view " + view.name()
                             + "; drop the view first");
         }
-        return new ViewDefinition(view.name(), columns, withFixedColumns(view.query(), query));
+        String text = searchPath() == SearchPath.SHARED
+                ? view.query()
+                : new StatementRelations(query.temporary(), unbound).withBindings(view.query());
+        return new ViewDefinition(view.name(), columns, withFixedColumns(text, query));
     }
 
     /** Names the columns that {@code *} has now, so that the view keeps them when a permanent table gets or loses others. */

@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -31,6 +32,11 @@ final class SessionRelations implements StoredRelations {
     @Override
     public String mount() {
         return context.options().mount();
+    }
+
+    @Override
+    public SearchPath searchPath() {
+        return context.searchPath();
     }
 
     @Override

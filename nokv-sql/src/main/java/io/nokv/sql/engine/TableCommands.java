@@ -3,7 +3,6 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.StoredTables;
@@ -40,14 +39,14 @@ final class TableCommands {
 
     /** Tables, views, indexes and sequences share their names. Those that are hidden from the user are found when the table is stored. */
     private boolean isTaken(String name) {
-        return Catalog.has(Catalog.SCHEMA, name) || run.txn().tables(mount).find(name) != null
+        return plans.searchPath().hidesTable(null, name) || run.txn().tables(mount).find(name) != null
                 || run.txn().tables(mount).findByOtherName(name) != null || plans.hasStoredView(name)
                 || IndexDefinition.of(run.txn(), mount).stream().anyMatch(index -> index.name().equalsIgnoreCase(name));
     }
 
     /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
     private boolean isNew(String name, boolean ifNotExists) {
-        if (ifNotExists && Catalog.has(Catalog.SCHEMA, name)) {
+        if (ifNotExists && plans.searchPath().hidesTable(null, name)) {
             // The client would go on to use the built-in table as its own.
             throw ConstraintsDraft.taken(name)
                     .withHint("it is built in, so IF NOT EXISTS does not apply; choose another name");

@@ -464,7 +464,8 @@ final class TableDraft {
     }
 
     static String qualified(TableDefinition table) {
-        return (table.isTemporary() ? TableDefinition.TEMP_SCHEMA : "nokv") + "." + CopyStatement.quoted(table.name());
+        return (table.isTemporary() ? TableDefinition.TEMP_SCHEMA : "public") + "."
+                + CopyStatement.quoted(table.name());
     }
 
     /** Returns the NOT NULL columns in which existing rows may have a NULL. */

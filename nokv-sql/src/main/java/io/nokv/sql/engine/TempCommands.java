@@ -1,7 +1,6 @@
 package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
@@ -127,7 +126,8 @@ final class TempCommands {
     }
 
     private TempSchema create(RelationStatement.CreateIndex statement) {
-        if (!isTemporary(statement.table()) && Catalog.has(Catalog.SCHEMA, statement.table().name())) {
+        if (!isTemporary(statement.table())
+                && plans.searchPath().hidesTable(statement.table().schema(), statement.table().name())) {
             throw IndexStatement.unsupported();
         }
         TempRows rows = table(tables.current(), statement.table());
@@ -219,8 +219,8 @@ final class TempCommands {
         return name.mayBeStored() && plans.hasStoredView(name.name());
     }
 
-    private static boolean isBuiltIn(RelationStatement.Name name) {
-        return Catalog.isReserved(Objects.requireNonNullElse(name.schema(), Catalog.SCHEMA), name.name());
+    private boolean isBuiltIn(RelationStatement.Name name) {
+        return plans.searchPath().hidesView(name.schema(), name.name());
     }
 
     private TempRows table(TempSchema schema, RelationStatement.Name name) {

@@ -4,13 +4,11 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredViews;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import java.util.List;
-import java.util.Objects;
 
 /** The execution of statements about stored views. Each takes effect at once. */
 record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
@@ -33,7 +31,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
 
     private void create(RelationStatement.CreateView view) {
         ViewDefinition old = views.find(view.name());
-        if (Catalog.isReserved(Catalog.SCHEMA, view.name()) || (old != null && !view.orReplace())) {
+        if (plans.searchPath().hidesView(null, view.name()) || (old != null && !view.orReplace())) {
             throw SqlState.DUPLICATE_TABLE.failure("relation \"" + view.name() + "\" already exists");
         }
         try {
@@ -52,7 +50,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
     }
 
     private boolean exists(RelationStatement.Name name, boolean optional) {
-        if (Catalog.isReserved(Objects.requireNonNullElse(name.schema(), Catalog.SCHEMA), name.name())) {
+        if (plans.searchPath().hidesView(name.schema(), name.name())) {
             throw SqlState.NOT_SUPPORTED.failure(
                     name.name() + " is built in, so DROP VIEW, GRANT and REVOKE cannot be applied to it; to"
                             + " grant access, use GRANT ... ON MOUNT name or ON DIRECTORY '/path'");

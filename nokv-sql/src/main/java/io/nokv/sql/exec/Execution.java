@@ -16,6 +16,7 @@ import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.PathFunctions;
 import io.nokv.sql.limit.RowMemory;
+import io.nokv.sql.setting.SettingRegistry;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,8 @@ public final class Execution implements Frame, AutoCloseable {
     private final boolean isDivisible;
     private final boolean isPart;
     private long nowMillis;
+    private long statementMillis;
+    private boolean isPostgresMode;
     /** The scan that {@link #open} is opening, and its input; null otherwise. */
     private Fragment.Scan slicedScan;
     private ScanExtent.Slice slice;
@@ -88,7 +91,10 @@ public final class Execution implements Frame, AutoCloseable {
         this.rowMemory = memory.rows;
         this.isDivisible = !outerSlots.ofSubQueries() && !(view instanceof NamespaceTxn);
         this.isPart = false;
-        this.nowMillis = ports.clock().wallMillis();
+        this.statementMillis = ports.clock().wallMillis();
+        this.nowMillis = terms.session() == null ? statementMillis : terms.session().nowMillis(statementMillis);
+        this.isPostgresMode = terms.session() != null
+                && "on".equals(terms.settings().get(SettingRegistry.POSTGRES_MODE));
     }
 
     private Execution(Execution whole) {
@@ -106,6 +112,8 @@ public final class Execution implements Frame, AutoCloseable {
         this.isDivisible = false;
         this.isPart = true;
         this.nowMillis = whole.nowMillis;
+        this.statementMillis = whole.statementMillis;
+        this.isPostgresMode = whole.isPostgresMode;
     }
 
     /** Returns whether another thread can run a part. Only one thread can see the changes of a transaction, or run subqueries. */
@@ -171,7 +179,7 @@ public final class Execution implements Frame, AutoCloseable {
 
     @Override
     public long versionAsOf(long millis) {
-        return views.versionAsOf(millis, nowMillis, ports.clock());
+        return views.versionAsOf(millis, statementMillis, ports.clock());
     }
 
     /** Opens {@code operator} so that {@code scan}, which it must open at once, reads {@code input}. */
@@ -197,9 +205,11 @@ public final class Execution implements Frame, AutoCloseable {
         return parameters;
     }
 
-    /** Adopts the start time of the statement whose fragment this executes. */
-    public void setNowMillis(long millis) {
-        nowMillis = millis;
+    /** Adopts the times and the mode of the statement whose fragment this executes. */
+    public void adopt(long now, long statement, boolean postgresMode) {
+        nowMillis = now;
+        statementMillis = statement;
+        isPostgresMode = postgresMode;
     }
 
     Scheduler scheduler() {
@@ -264,8 +274,18 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     @Override
+    public long statementMillis() {
+        return statementMillis;
+    }
+
+    @Override
+    public boolean isPostgresMode() {
+        return isPostgresMode;
+    }
+
+    @Override
     public long clockMillis() {
-        return Math.max(nowMillis, ports.clock().wallMillis());
+        return Math.max(statementMillis, ports.clock().wallMillis());
     }
 
     @Override

@@ -164,9 +164,10 @@ public final class ExprCompiler {
                 return (_, frame) -> frame.mount();
             }
             case "CURRENT_SCHEMA" -> {
-                return (_, frame) -> frame.isOfPostgres()
-                        ? Catalog.SCHEMA.toLowerCase(java.util.Locale.ROOT)
-                        : Catalog.SCHEMA;
+                return (_, frame) -> {
+                    String schema = frame.isPostgresMode() ? Catalog.PUBLIC : Catalog.SCHEMA;
+                    return frame.isOfPostgres() ? schema.toLowerCase(java.util.Locale.ROOT) : schema;
+                };
             }
             default -> {
             }

@@ -25,8 +25,15 @@ public interface Frame {
         return constant.eval(null, this);
     }
 
-    /** Time at which the statement began: the same for the whole statement. */
+    /** Returns the value of {@code now()}: the start of the transaction in PostgreSQL mode, and otherwise that of the statement. */
     long nowMillis();
+
+    /** Returns the time at which the statement began. */
+    default long statementMillis() {
+        return nowMillis();
+    }
+
+    boolean isPostgresMode();
 
     /** Returns the current time, which advances during the statement. */
     default long clockMillis() {

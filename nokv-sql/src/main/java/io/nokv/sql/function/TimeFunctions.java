@@ -45,7 +45,9 @@ final class TimeFunctions {
     static void register(FunctionTable table) {
         table.add("NOW", Signature.of(TIMESTAMP, List.of(), Computed.ofSession("NOW", (_, frame) -> frame.nowMillis()))
                 .asTotal());
-        table.alias("NOW", "STATEMENT_TIMESTAMP", "TRANSACTION_TIMESTAMP");
+        table.alias("NOW", "TRANSACTION_TIMESTAMP");
+        table.add("STATEMENT_TIMESTAMP", Signature.of(TIMESTAMP, List.of(),
+                Computed.ofSession("STATEMENT_TIMESTAMP", (_, frame) -> frame.statementMillis())).asTotal());
         table.add("CLOCK_TIMESTAMP", Signature.of(TIMESTAMP, List.of(),
                 Computed.ofSession("CLOCK_TIMESTAMP", (_, frame) -> frame.clockMillis())).asTotal());
         table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(DATE), v -> !Infinity.isDate((Integer) v[0]));

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import java.util.Locale;
 import java.util.Objects;
@@ -86,9 +87,12 @@ final class CommaJoins {
 
     /** Returns whether a FROM item is a table of the namespace without one of the columns. */
     private static boolean lacksColumn(SqlNode item, SqlNodeList columns) {
-        return SqlUtil.stripAs(item) instanceof SqlIdentifier name && Stream.of(NamespaceTable.values())
-                .anyMatch(table -> table.tableName().equalsIgnoreCase(name.names.getLast())
-                        && columns.stream()
-                                .anyMatch(column -> table.column(column.toString().toLowerCase(Locale.ROOT)) < 0));
+        return SqlUtil.stripAs(item) instanceof SqlIdentifier name
+                && (name.isSimple() || Catalog.has(name.names.getFirst(), name.names.getLast()))
+                && Stream.of(NamespaceTable.values())
+                        .anyMatch(table -> table.tableName().equalsIgnoreCase(name.names.getLast())
+                                && columns.stream()
+                                        .anyMatch(column -> table
+                                                .column(column.toString().toLowerCase(Locale.ROOT)) < 0));
     }
 }

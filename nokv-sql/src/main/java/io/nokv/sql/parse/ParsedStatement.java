@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement as the parser returns it. */
 public sealed interface ParsedStatement
-        permits ParsedStatement.Planned, SessionCommand, UserStatement, IndexStatement, RelationStatement {
+        permits ParsedStatement.EnablePostgresMode, ParsedStatement.Planned, SessionCommand, UserStatement,
+        IndexStatement, RelationStatement {
     /**
      * A query or a change, which needs a plan. Validation modifies the trees, so they can be planned only once.
      *
@@ -28,4 +29,7 @@ public sealed interface ParsedStatement
             return new Planned(tree, returning, explain, parameters, clauses, changes);
         }
     }
+
+    /** {@code ALTER SYSTEM SET nokv.postgres_mode = on}. */
+    record EnablePostgresMode() implements ParsedStatement {}
 }

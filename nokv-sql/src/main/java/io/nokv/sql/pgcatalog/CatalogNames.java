@@ -25,9 +25,11 @@ public final class CatalogNames implements ObjectNames {
     public String name(Column.Type type, long oid, Frame frame) {
         CatalogSnapshot catalog = CatalogSnapshot.of(frame);
         Optional<String> name = switch (type) {
-            case REGCLASS -> catalog.relations().find(oid).map(relation -> catalog.relations().isVisible(relation)
-                    ? relation.shortName()
-                    : relation.qualifiedName());
+            case REGCLASS -> catalog.relations().find(oid)
+                    .map(relation -> catalog.relations().isVisible(relation)
+                            && (relation.schema() != Schema.PUBLIC || catalog.listsPublic())
+                                    ? relation.shortName()
+                                    : relation.qualifiedName());
             case REGTYPE -> CatalogType.find(oid).map(CatalogType::sqlName);
             case REGPROC -> Routines.find(oid).map(Routine::name);
             case REGPROCEDURE -> Routines.find(oid).map(Routine::signature);
@@ -73,20 +75,31 @@ public final class CatalogNames implements ObjectNames {
         String qualifier = parts.size() == 1 ? "" : parts.get(parts.size() - 2);
         // Statements accept PostgreSQL's default schema in the name of a permanent table.
         Schema schema = type == Column.Type.REGCLASS && qualifier.equals("public")
-                ? Schema.NOKV
+                ? catalog.storedSchema()
                 : Schema.named(qualifier).orElse(null);
         if ((parts.size() > 1 && schema == null) || parts.size() > 3
                 || (parts.size() == 3 && !parts.getFirst().equals(catalog.database()))) {
             return null;
         }
         Optional<Long> oid = switch (type) {
-            case REGCLASS -> catalog.relations().find(schema, name).map(Relation::oid);
+            case REGCLASS -> catalog.relations().find(schema, name)
+                    .or(() -> schema == Schema.NOKV ? catalog.relations().find(Schema.PUBLIC, name) : Optional.empty())
+                    .map(Relation::oid);
             case REGPROC -> Routines.find(schema, name).map(Routine::oid);
-            case REGNAMESPACE -> Schema.named(name).filter(_ -> schema == null).map(Schema::oid);
+            case REGNAMESPACE -> Schema.named(name)
+                    .filter(found -> schema == null && (found != Schema.PUBLIC || found == catalog.storedSchema()))
+                    .map(Schema::oid);
             case REGROLE -> Optional.ofNullable(catalog.roles().get(name)).filter(_ -> schema == null).map(Role::oid);
             default -> throw new IllegalArgumentException(type.name());
         };
         return oid.orElse(null);
+    }
+
+    /** Implements {@code to_regclass} and its relatives. Programs test for their own tables with it, so an unqualified relation must be visible. */
+    static @Nullable Long findVisible(Column.Type type, String text, CatalogSnapshot catalog) {
+        Long oid = find(type, text, catalog);
+        return oid != null && type == Column.Type.REGCLASS && Identifiers.split(text).size() == 1
+                && !catalog.relations().isVisible(catalog.relations().find(oid).orElseThrow()) ? null : oid;
     }
 
     /** Finds a function by its name and parameter types, such as {@code path_of(varchar, int8)}. */

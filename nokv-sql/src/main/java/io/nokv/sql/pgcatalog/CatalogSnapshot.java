@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.SystemTable;
@@ -16,6 +17,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.setting.Setting;
 import io.nokv.sql.setting.SettingRegistry;
+import io.nokv.sql.setting.SettingRules;
 import io.nokv.sql.setting.Settings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,10 +90,25 @@ final class CatalogSnapshot {
 
     Relations relations() {
         if (relations == null) {
-            relations = Relations.with(IndexDefinition.of(execution.views().current(), database()), views(),
+            relations = Relations.with(searchPath(), IndexDefinition.of(execution.views().current(), database()),
+                    views(),
                     StoredTables.all(execution.views().current(), database()), temporary());
         }
         return relations;
+    }
+
+    SearchPath searchPath() {
+        return SearchPath.of(execution.terms().settings());
+    }
+
+    /** Returns whether {@code search_path} names {@code public}. pg_dump clears it to get qualified names. */
+    boolean listsPublic() {
+        return SettingRules.names(Objects.requireNonNull(setting("search_path"))).contains("public");
+    }
+
+    /** Returns the schema of permanent tables and stored views. */
+    Schema storedSchema() {
+        return execution.isPostgresMode() ? Schema.PUBLIC : Schema.NOKV;
     }
 
     private TempDefinitions temporary() {
@@ -111,7 +128,7 @@ final class CatalogSnapshot {
 
     /** Returns the schemas. pg_temp exists only while the session has a temporary relation. */
     List<Schema> schemas() {
-        return Stream.of(Schema.values())
+        return Stream.of(Schema.values()).filter(schema -> schema != Schema.PUBLIC || execution.isPostgresMode())
                 .filter(schema -> schema != Schema.PG_TEMP || !temporary().equals(TempDefinitions.NONE)).toList();
     }
 
@@ -119,7 +136,7 @@ final class CatalogSnapshot {
     @Nullable
     String definition(Relation relation) {
         Collection<ViewDefinition> all = switch (relation.schema()) {
-            case NOKV -> views();
+            case NOKV, PUBLIC -> relation.schema() == storedSchema() ? views() : List.of();
             case PG_TEMP -> temporary().views().values();
             default -> List.of();
         };

@@ -43,7 +43,7 @@ final class DescriptionFunctions {
         absentObjects(into);
         for (Column.Type type : List.of(REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE)) {
             into.add("to_" + type.name().toLowerCase(Locale.ROOT), type, List.of(TEXT),
-                    (catalog, a) -> CatalogNames.find(type, a.text(0), catalog));
+                    (catalog, a) -> CatalogNames.findVisible(type, a.text(0), catalog));
         }
         into.add("pg_get_userbyid", NAME, List.of(OID),
                 (catalog, a) -> catalog.role(a.number(0)).map(Role::name).orElse("unknown (OID=" + a.number(0) + ")"));

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.PostgresType;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
@@ -38,13 +39,15 @@ final class Relations {
     /** The relations that every mount has. */
     private static final Relations BUILT_IN = builtIn();
 
+    private final SearchPath path;
     private final List<Relation> all;
     private final Map<Long, Relation> byOid = new HashMap<>();
     private final Map<String, Relation> byName = new HashMap<>();
     private final Map<Long, Constraint> constraints = new LinkedHashMap<>();
     private final Set<Long> indexed = new HashSet<>();
 
-    private Relations(List<Relation> relations, List<Constraint> constraints) {
+    private Relations(SearchPath path, List<Relation> relations, List<Constraint> constraints) {
+        this.path = path;
         // pg_dump would query each listed sequence as a table, which NoKV does not support.
         all = relations.stream().filter(relation -> relation.kind() != Kind.SEQUENCE).toList();
         for (Relation relation : relations) {
@@ -58,9 +61,11 @@ final class Relations {
     }
 
     /** Returns the built-in relations and those that users have defined. */
-    static Relations with(List<IndexDefinition> indexes, List<ViewDefinition> views, List<TableDefinition> tables,
+    static Relations with(SearchPath path, List<IndexDefinition> indexes, List<ViewDefinition> views,
+            List<TableDefinition> tables,
             TempDefinitions temporary) {
-        if (indexes.isEmpty() && views.isEmpty() && tables.isEmpty() && temporary.equals(TempDefinitions.NONE)) {
+        if (path == SearchPath.SHARED && indexes.isEmpty() && views.isEmpty() && tables.isEmpty()
+                && temporary.equals(TempDefinitions.NONE)) {
             return BUILT_IN;
         }
         List<Relation> all = new ArrayList<>(BUILT_IN.all);
@@ -75,11 +80,12 @@ final class Relations {
                             index.attribute() == null ? null : "name = " + Identifiers.literal(index.attribute()),
                             index.keys().stream().map(IndexDefinition.Key::descending).toList())));
         }
-        views.forEach(view -> all.add(view(Schema.NOKV, view, oids)));
+        Schema stored = path == SearchPath.SHARED ? Schema.NOKV : Schema.PUBLIC;
+        views.forEach(view -> all.add(view(stored, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
-        tables.forEach(table -> addTable(Schema.NOKV, table, oids, all, constraints));
+        tables.forEach(table -> addTable(stored, table, oids, all, constraints));
         temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, oids, all, constraints));
-        return new Relations(all, constraints);
+        return new Relations(path, all, constraints);
     }
 
     /** Adds a user's table with its indexes, sequences and constraints. */
@@ -151,7 +157,9 @@ final class Relations {
     Optional<Relation> find(@Nullable Schema schema, String name) {
         return schema != null
                 ? Optional.ofNullable(byName.get(key(schema, name)))
-                : find(Schema.PG_TEMP, name).or(() -> find(Schema.PG_CATALOG, name)).or(() -> find(Schema.NOKV, name));
+                : find(Schema.PG_TEMP, name).or(() -> find(Schema.PG_CATALOG, name))
+                        .or(() -> find(Schema.PUBLIC, name).filter(_ -> !path.hidesTable(null, name)))
+                        .or(() -> find(Schema.NOKV, name));
     }
 
     /** Passes each index with its definition to the action. */
@@ -180,9 +188,12 @@ final class Relations {
         return indexed.contains(table.oid());
     }
 
-    /** Returns whether the relation's unqualified name means it. A temporary table hides other relations of its name. */
+    /**
+    * Returns whether the relation's unqualified name means it. A temporary table hides other relations of its name. In PostgreSQL mode no table of
+    * {@code nokv} counts as visible, because object mappers take every visible table for their own.
+    */
     boolean isVisible(Relation relation) {
-        return relation.schema().isInSearchPath()
+        return relation.schema().isInSearchPath() && (path == SearchPath.SHARED || relation.schema() != Schema.NOKV)
                 && find(null, relation.name()).orElseThrow().schema() == relation.schema();
     }
 
@@ -223,7 +234,7 @@ final class Relations {
                             .toList(),
                     Access.READ_ONLY));
         }
-        return new Relations(all, constraints);
+        return new Relations(SearchPath.SHARED, all, constraints);
     }
 
     private static List<Attribute> attributes(List<TableColumn> columns,

@@ -6,7 +6,9 @@ import java.util.Optional;
 
 /** The schemas, which are the same in every mount. */
 enum Schema {
-    NOKV(2_200), ALL_MOUNTS(16_384), INFORMATION_SCHEMA(13_000), PG_CATALOG(11), PG_TEMP(16_385);
+    NOKV(2_200), ALL_MOUNTS(16_384), INFORMATION_SCHEMA(13_000), PG_CATALOG(11), PG_TEMP(16_385),
+    /** The schema of users' relations, which exists only in PostgreSQL mode. */
+    PUBLIC(16_386);
 
     private final long oid;
     private final String label = name().toLowerCase(Locale.ROOT);
@@ -33,7 +35,7 @@ enum Schema {
 
     /** Returns whether unqualified names are looked up in this schema. */
     boolean isInSearchPath() {
-        return this == NOKV || this == PG_CATALOG || this == PG_TEMP;
+        return this == NOKV || this == PUBLIC || this == PG_CATALOG || this == PG_TEMP;
     }
 
     boolean isSystem() {

@@ -16,6 +16,7 @@ import io.nokv.sql.setting.SettingRegistry;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions that describe or control the session, its connection and the server. */
@@ -29,9 +30,12 @@ final class SessionFunctions {
         into.add("version", TEXT, List.of(), (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
         into.add("pg_version", TEXT, List.of(), (_, _) -> postgres);
         into.add("current_database", NAME, List.of(), (catalog, _) -> catalog.database());
-        into.add("current_schema", NAME, List.of(), (catalog, _) -> Schema.NOKV.label());
-        into.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN), (_, a) -> CatalogValues.convert(NAME_ARRAY,
-                a.isTrue(0) ? List.of(Schema.PG_CATALOG.label(), Schema.NOKV.label()) : List.of(Schema.NOKV.label())));
+        into.add("current_schema", NAME, List.of(), (catalog, _) -> catalog.storedSchema().label());
+        // In PostgreSQL mode nokv counts as an implicit schema, so that tools do not take its tables for their own.
+        into.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN), (catalog, a) -> CatalogValues.convert(NAME_ARRAY,
+                (a.isTrue(0)
+                        ? Stream.of(Schema.PG_CATALOG, catalog.storedSchema(), Schema.NOKV)
+                        : Stream.of(catalog.storedSchema())).distinct().map(Schema::label).toList()));
         into.add("getdatabaseencoding", NAME, List.of(), (catalog, _) -> catalog.setting("server_encoding"));
         into.add("pg_client_encoding", NAME, List.of(), (catalog, _) -> catalog.setting("client_encoding"));
         into.add("pg_is_in_recovery", BOOLEAN, List.of(),

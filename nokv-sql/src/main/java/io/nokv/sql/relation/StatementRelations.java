@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -67,6 +68,7 @@ public final class StatementRelations implements RelationResolver {
     private final Map<TableDefinition.Stored, TableDefinition> decoded = new LinkedHashMap<>();
     private final Map<String, ViewDefinition> used = new HashMap<>();
     private final Set<String> absent = new HashSet<>();
+    private final SchemaBindings bindings = new SchemaBindings();
     private int expanded;
     private int samples;
     private boolean usesTemporary;
@@ -223,13 +225,33 @@ public final class StatementRelations implements RelationResolver {
         usesTemporary |= table != null;
         boolean isTemporary = name.mayBeTemporary() && temporary.has(name.name());
         if (!isTemporary) {
-            table = storedTable(name, null, 0);
+            table = storedTable(name, stored.searchPath(), null, 0);
         }
-        if (table == null && (isTemporary || storedView(name) != null)) {
+        if (table == null && (isTemporary || storedView(name, stored.searchPath()) != null)) {
             throw SqlState.NOT_SUPPORTED
                     .failure("view " + name.name() + " is not updatable; change the underlying tables instead");
         }
+        if (table == null && written.isSimple() && Catalog.isShareable(name.name())) {
+            checkUnqualifiedTarget(written, name.name());
+        }
         return table;
+    }
+
+    /** Rejects a change of a built-in table that may be meant for a user's table. Outside PostgreSQL mode, a restore or a later session can create one. */
+    private void checkUnqualifiedTarget(SqlIdentifier written, String name) {
+        if (stored.searchPath() != SearchPath.SHARED
+                || storedTable(new RelationStatement.Name("public", name), SearchPath.SHARED, null, 0) != null) {
+            throw SqlState.UNDEFINED_TABLE
+                    .failure("cannot change the built-in table \"" + name + "\" without its schema", written)
+                    .withHint("write nokv." + name + " for the built-in table, or public." + name
+                            + " for a table that you have created");
+        }
+    }
+
+    /** Returns the text of a query with the schema of each relation whose name a built-in table and a user's relation can share. */
+    public String withBindings(String query) {
+        resolve(((ParsedStatement.Planned) StatementParser.parse(query)).tree());
+        return bindings.applyTo(query);
     }
 
     @Override
@@ -248,9 +270,9 @@ public final class StatementRelations implements RelationResolver {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    private @Nullable TableDefinition storedTable(RelationStatement.Name name,
+    private @Nullable TableDefinition storedTable(RelationStatement.Name name, SearchPath path,
             HistoricalTable.@Nullable VersionQuery version, int privileges) {
-        if (!name.mayBeStored() || Catalog.has(Catalog.SCHEMA, name.name())) {
+        if (!name.mayBeStored() || path.hidesTable(name.schema(), name.name())) {
             return null;
         }
         TableUses.Reference reference = new TableUses.Reference(name.name(), version);
@@ -262,8 +284,8 @@ public final class StatementRelations implements RelationResolver {
                 : decoded.computeIfAbsent(table, _ -> DefinitionCodec.decode(table.mount(), table.table()));
     }
 
-    private @Nullable ViewDefinition storedView(RelationStatement.Name name) {
-        if (!name.mayBeStored() || Catalog.isReserved(Catalog.SCHEMA, name.name())) {
+    private @Nullable ViewDefinition storedView(RelationStatement.Name name, SearchPath path) {
+        if (!name.mayBeStored() || path.hidesView(name.schema(), name.name())) {
             return null;
         }
         ViewDefinition view = used.computeIfAbsent(name.name(), stored::view);
@@ -293,7 +315,7 @@ public final class StatementRelations implements RelationResolver {
             }
             case SqlCall call -> call.getOperandList().forEach(operand -> visit(operand, scope));
             case SqlIdentifier column when column.names.size() == 3 && Catalog.isStoredSchema(column.names.getFirst())
-                    && !Catalog.has(Catalog.SCHEMA, column.names.get(1)) ->
+                    && !Catalog.has(column.names.getFirst(), column.names.get(1)) ->
                 // The planner has permanent tables in schemas of its own.
                 column.assignNamesFrom(column.getComponent(1, 3));
             case null, default -> {
@@ -363,12 +385,16 @@ public final class StatementRelations implements RelationResolver {
                     ? expand(view, new Scope(Map.of(), false, scope.depth + 1), written.getParserPosition())
                     : new SqlIdentifier(List.of(TableDefinition.TEMP_SCHEMA, name.name()), written.getParserPosition());
         }
-        TableDefinition table = storedTable(name, version, StoredTable.SELECT);
+        SearchPath path = scope.depth > 0 ? stored.searchPath().insideViews() : stored.searchPath();
+        TableDefinition table = storedTable(name, path, version, StoredTable.SELECT);
+        ViewDefinition view = table == null ? storedView(name, path) : null;
+        if (scope.depth == 0) {
+            bindings.add(written, table != null || view != null);
+        }
         if (table != null) {
             return new SqlIdentifier(List.of(TableDefinition.Form.ROWS.schema(table), name.name()),
                     written.getParserPosition());
         }
-        ViewDefinition view = storedView(name);
         if (view != null) {
             return expand(view, new Scope(Map.of(), true, scope.depth + 1), written.getParserPosition());
         }

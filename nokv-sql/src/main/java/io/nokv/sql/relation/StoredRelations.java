@@ -1,5 +1,6 @@
 package io.nokv.sql.relation;
 
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,10 @@ public interface StoredRelations {
     };
 
     String mount();
+
+    default SearchPath searchPath() {
+        return SearchPath.SHARED;
+    }
 
     /** Returns the view with a lower-case name, or null. */
     @Nullable

@@ -41,7 +41,7 @@ public final class Session implements SqlSession {
         this.executor = executor;
         this.mount = options.mount();
         this.memory = new SessionMemory(engine.serverMemory().sessions());
-        this.settings = new TransactionSettings(initialSettings(executor, options), memory);
+        this.settings = new TransactionSettings(initialSettings(executor, options), memory, engine.clock());
         this.executions = new Executions(executor, engine.clock());
         Portals portals = new Portals(memory);
         this.transaction = new Transaction(executor, executions, settings, portals);
@@ -63,8 +63,10 @@ public final class Session implements SqlSession {
     }
 
     private static Settings initialSettings(SqlExecutor executor, SqlEngine.SessionOptions options) {
-        Settings settings = Settings.defaults(options.user(), options.zone()).withAll(options.defaults())
-                .withAll(executor.userSettings()).withAll(options.settings());
+        Settings defaults = Settings.defaults(options.user(), options.zone());
+        Settings settings = (executor.isPostgresMode() ? defaults.inPostgresMode() : defaults)
+                .withServerDefaults(options.defaults())
+                .withAll(executor.userSettings()).withAll(options.settings()).withDefaultIsolation();
         return (executor.isReplica() ? settings.asStandby() : settings).withDefaultModes();
     }
 

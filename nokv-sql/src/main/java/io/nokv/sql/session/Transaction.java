@@ -371,6 +371,7 @@ public final class Transaction {
             warnOrFail(SqlState.ACTIVE_TRANSACTION, "there is already a transaction in progress");
         }
         begin.modes().forEach(mode -> settings.assign(mode, true));
+        settings.begin();
         state = State.OPEN;
         explicit = true;
     }

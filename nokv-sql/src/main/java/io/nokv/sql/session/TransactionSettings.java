@@ -1,5 +1,6 @@
 package io.nokv.sql.session;
 
+import io.nokv.base.port.Clock;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.limit.SessionMemory;
@@ -30,11 +31,15 @@ final class TransactionSettings implements SessionState {
     private record Saved(Snapshot settings, long totalBytes) {}
 
     private final SettingsMemory memory;
+    private final Clock clock;
+    private final boolean fixesTime;
     /** The values that RESET restores. */
     private final Settings initial;
     private final List<Saved> savepoints = new ArrayList<>();
     private volatile Snapshot settings;
     private Snapshot atStart;
+    /** The start of the transaction. Null before BEGIN and the first statement. */
+    private @Nullable Long startMillis;
     private Consumer<String> notices = _ -> {};
     private BiConsumer<String, String> warnings = (_, message) -> notices.accept(message);
     /** JDBC's read-only mode. Unlike the setting, no statement can turn it off. */
@@ -50,7 +55,9 @@ final class TransactionSettings implements SessionState {
     /** Whether the transaction has reported REPEATABLE READ, so that it must not advance. */
     private volatile boolean reportedRepeatableRead;
 
-    TransactionSettings(Settings initial, SessionMemory memory) {
+    TransactionSettings(Settings initial, SessionMemory memory, Clock clock) {
+        this.clock = clock;
+        this.fixesTime = initial.isPostgresMode();
         this.initial = initial;
         this.memory = new SettingsMemory(memory, initial);
         settings = new Snapshot(initial, initial);
@@ -139,7 +146,7 @@ final class TransactionSettings implements SessionState {
         if (settings.current.ignoresLevel(name)) {
             notifiedOfIgnoredLevel = true;
             notice("isolation level " + settings.current.get(name).toUpperCase(Locale.ROOT)
-                    + " is ignored, so the transaction reads one snapshot; start the server with --postgres-defaults,"
+                    + " is ignored, so the transaction reads one snapshot; run nokv postgres-mode,"
                     + " or SET nokv.read_committed = on");
         }
     }
@@ -240,6 +247,24 @@ final class TransactionSettings implements SessionState {
 
     // ---- transactions -----------------------------------------------------------------------------------------
 
+    /** Records the time of BEGIN, unless the transaction has started earlier. */
+    void begin() {
+        if (fixesTime && startMillis == null) {
+            startMillis = clock.wallMillis();
+        }
+    }
+
+    @Override
+    public long nowMillis(long statementMillis) {
+        if (!fixesTime) {
+            return statementMillis;
+        }
+        if (startMillis == null) {
+            startMillis = statementMillis;
+        }
+        return startMillis;
+    }
+
     Snapshot snapshot() {
         return settings;
     }
@@ -261,6 +286,7 @@ final class TransactionSettings implements SessionState {
 
     /** Gives a new transaction the modes of the previous one. */
     void chain(Settings modes) {
+        begin();
         settings = new Snapshot(settings.current.withModesOf(modes), settings.afterCommit);
         atStart = settings;
     }
@@ -274,6 +300,7 @@ final class TransactionSettings implements SessionState {
         }
         savepoints.clear();
         memory.endTransaction(settings.current);
+        startMillis = null;
         queried = false;
         advanced = false;
         reportedRepeatableRead = false;

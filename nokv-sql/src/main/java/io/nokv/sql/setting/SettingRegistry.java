@@ -24,6 +24,9 @@ public final class SettingRegistry {
     /** The setting that makes a requested READ COMMITTED read a new version in each statement. */
     public static final String READ_COMMITTED = "nokv.read_committed";
 
+    /** The read-only setting that shows whether the database was in PostgreSQL mode when the session began. */
+    public static final String POSTGRES_MODE = "nokv.postgres_mode";
+
     private static final Setting.Rule TEXT = (_, text, _) -> text;
     private static final Setting.Rule BOOLEAN = (name, text, _) -> SettingRules.onOrOff(name, text);
     private static final Setting.Rule TIMEOUT = (name, text, _) -> SettingRules.timeout(name, text);
@@ -42,6 +45,7 @@ public final class SettingRegistry {
             fixed("lc_collate", "C"),
             fixed("lc_ctype", "C"),
             fixed("block_size", "8192"),
+            fixed(POSTGRES_MODE, "off"),
 
             // The session
             of(Dialect.SETTING, "nokv", (_, text, _) -> Dialect.parse(text).label()),
@@ -82,7 +86,7 @@ public final class SettingRegistry {
             of("IntervalStyle", "postgres",
                     unchanged(oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"))).asReported(),
             of("session_authorization", "", unchanged(TEXT)).asReported(),
-            of("role", "none", unchanged(TEXT)),
+            of("role", "none", TEXT),
             of("default_table_access_method", "heap", unchanged(TEXT)),
             of("default_tablespace", "", unchanged(TEXT)),
 

@@ -56,6 +56,30 @@ public final class Settings {
         return new Settings(values, zone);
     }
 
+    /** Returns the defaults of a database in PostgreSQL mode, except for the isolation level. */
+    public Settings inPostgresMode() {
+        return put(SettingRegistry.POSTGRES_MODE, "on").put(Dialect.SETTING, Dialect.POSTGRESQL.label())
+                .put(SettingRegistry.READ_COMMITTED, "on").put("search_path", "public, nokv");
+    }
+
+    public boolean isPostgresMode() {
+        return get(SettingRegistry.POSTGRES_MODE).equals("on");
+    }
+
+    /** Applies the values of the server's configuration. The dialect {@code nokv} stays unset, so that LIKE keeps the escapes of its protocol. */
+    public Settings withServerDefaults(Map<String, String> defaults) {
+        Settings next = withAll(defaults);
+        return next.get(Dialect.SETTING).equals(Dialect.NOKV.label()) ? next.put(Dialect.SETTING, null) : next;
+    }
+
+    /** Makes READ COMMITTED the default level in PostgreSQL mode, unless a level is set or the session would ignore this one. */
+    public Settings withDefaultIsolation() {
+        return isPostgresMode() && !values.containsKey(DEFAULT_ISOLATION)
+                && get(SettingRegistry.READ_COMMITTED).equals("on")
+                        ? put(DEFAULT_ISOLATION, "read committed")
+                        : this;
+    }
+
     /**
      * Returns the lower-case name of a setting.
      *
@@ -81,6 +105,9 @@ public final class Settings {
         if (name.equals("timezone")) {
             TimeZones.Zone parsed = TimeZones.parse(text);
             return new Settings(copyWith(name, parsed.name()), parsed.id());
+        }
+        if (name.equals("role") && !text.equals("none") && !text.equals(get("session_authorization"))) {
+            throw SettingRules.unsupported(name, text, "none or your own name");
         }
         return put(name, ruleOf(name).canonical(name, text, get(name)));
     }

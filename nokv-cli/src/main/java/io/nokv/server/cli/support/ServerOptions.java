@@ -16,7 +16,11 @@ public final class ServerOptions {
             + "8432 is in use.")
     private Integer postgresPort;
 
-    @Option(names = "--postgres-defaults", description = "Applies the SQL settings of the Debian package and the Helm chart: the PostgreSQL port "
+    @Option(names = "--postgres-mode", description = "Creates a new database in PostgreSQL mode, which is recommended. To switch an existing "
+            + "database, run nokv postgres-mode.")
+    private boolean postgresMode;
+
+    @Option(names = "--postgres-defaults", description = "For a database without PostgreSQL mode: the PostgreSQL port "
             + "uses the dialect postgresql, and a request for READ COMMITTED takes effect on all ports.")
     private boolean postgresDefaults;
 
@@ -68,6 +72,7 @@ public final class ServerOptions {
     public ConfigLayers over(ConfigLayers layers) {
         return layers.flag("--listen", "listen", listen).flag("--jdbc-port", "jdbc.port", jdbcPort)
                 .flag("--postgres-port", "postgres.port", postgresPort)
+                .flag("--postgres-mode", "postgres.mode", postgresMode ? true : null)
                 .flag("--postgres-defaults", "postgres.defaults", postgresDefaults ? true : null)
                 .flag("--grpc-port", "grpc.port", grpcPort).flag("--http-port", "http.port", httpPort)
                 .flag("--memory", "memoryBytes", memory).flag("--insecure", "insecure", insecure ? true : null)

@@ -68,7 +68,7 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
             case SESSION, SESSION_FILE, OPEN_FILE, OPENINGS, LOCKS, UPLOAD, REQUEST, JOB_LEASE, RESERVATION, RESTORE ->
                 () -> {};
             // Rows of the whole database.
-            case HOLD, EXACT_SNAPSHOTS -> () -> {};
+            case HOLD, EXACT_SNAPSHOTS, POSTGRES_MODE -> () -> {};
         };
         scan.run();
     }

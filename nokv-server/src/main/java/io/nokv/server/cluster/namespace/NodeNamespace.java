@@ -31,6 +31,7 @@ import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.SharedLayers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,8 +115,12 @@ public final class NodeNamespace implements AutoCloseable {
     private void found(NamespaceExecutor opened) {
         Patience patience = Patience.ofClient(ports, nodes::isIsolated);
         while (opened.mountNames().isEmpty()) {
-            if (kv.leadsRoot()) {
+            boolean mode = config.postgres().mode();
+            if (kv.leadsRoot() && (!mode || kv.store().pendingUpgrade(6) == null)) {
                 FirstUser.make(opened.users(), config);
+                if (mode) {
+                    opened.enablePostgresMode();
+                }
                 opened.registerMount(config.mount());
             } else if (patience.isOver()) {
                 throw patience.failure("the cluster is still starting and has no mount yet; try again shortly");
@@ -123,6 +128,7 @@ public final class NodeNamespace implements AutoCloseable {
                 patience.pause();
             }
         }
+        SharedLayers.checkMode(opened, config.postgres().mode());
     }
 
     /** Makes the first user if the cluster has none. Runs on each node that starts to lead the root, for as long as it {@code leads}. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * part itself, and so meets an error at the same row as a single server would, or not at all. Thread-safe.
  *
  * <pre>
- * request = text varint:number u64:digest mount user zone u8:postgres u64:now parameters extent varint:pageBytes
+ * request = text varint:number u64:digest mount user zone u8:postgres u64:now u64:statementTime u8:postgresMode parameters extent varint:pageBytes
  * result  = (varint:rows varint:nanos)* row*
  * </pre>
  */
@@ -79,7 +79,8 @@ public final class FragmentRunner implements RegionScans.Program {
         ByteWriter out = new ByteWriter();
         fragment.statement().text().write(out);
         out.varint(fragment.number()).u64(fragment.digest());
-        ValueCodec.writeRow(out, new Object[]{x.mount(), x.user(), x.zone().getId(), x.isOfPostgres(), x.nowMillis()});
+        ValueCodec.writeRow(out, new Object[]{x.mount(), x.user(), x.zone().getId(), x.isOfPostgres(), x.nowMillis(),
+                x.statementMillis(), x.isPostgresMode()});
         try {
             ValueCodec.writeRow(out, x.parameters());
         } catch (ValueCodec.UnsupportedValueException _) {
@@ -138,7 +139,9 @@ public final class FragmentRunner implements RegionScans.Program {
                 FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
                 OuterSlots.NONE)) {
-            x.setNowMillis((Long) session[4]);
+            // Releases before 0.6.0 omit the last two values.
+            boolean hasMode = session.length > 5;
+            x.adopt((Long) session[4], (Long) session[hasMode ? 5 : 4], hasMode && (Boolean) session[6]);
             ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(ScanExtent.read(in)), false);
             ByteWriter rows = new ByteWriter();
             stopWhen.accept(isFull(x, rows, in.varint(MAX_RESULT_BYTES)));

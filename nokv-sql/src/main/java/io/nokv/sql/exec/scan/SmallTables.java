@@ -62,7 +62,7 @@ final class SmallTables {
         return Source.of(x.namespace().sources().list(mount, view.version()).stream()
                 .map(source -> {
                     String path = NameEscapes.escape(view.pathOf(mount, source.directory()));
-                    return new SourceRow(source, path, x.nowMillis(), ProblemsJson.of(source, path));
+                    return new SourceRow(source, path, x.statementMillis(), ProblemsJson.of(source, path));
                 })
                 .toList());
     }

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
@@ -204,6 +205,10 @@ final class RelationStatementParser {
 
     /** Reads the name of a new relation, and returns its spelling. The schema pg_temp makes it temporary. */
     private String newName() {
+        return newName(false);
+    }
+
+    private String newName(boolean ofView) {
         SqlParserPos start = in.position();
         SqlIdentifier written = in.tableName();
         RelationStatement.Name name = RelationStatement.Name.of(written);
@@ -212,11 +217,16 @@ final class RelationStatementParser {
             throw SqlState.INVALID_TABLE_DEFINITION.failure("cannot create a " + (temporary ? "temporary " : "")
                     + "relation in schema " + name.schema() + "; omit the schema name", start);
         }
+        if ("nokv".equals(name.schema()) && Catalog.isShareable(name.name())
+                && (!ofView || Catalog.isReserved(Catalog.SCHEMA, name.name()))) {
+            throw SqlState.DUPLICATE_TABLE.failure("relation \"" + name.name() + "\" already exists")
+                    .withHint("it is built in; choose another name");
+        }
         return written.names.getLast();
     }
 
     private RelationStatement view(boolean orReplace) {
-        String name = lower(newName());
+        String name = lower(newName(true));
         List<String> columns = in.is("(")
                 ? tables.names().stream().map(RelationStatementParser::lower).toList()
                 : List.of();

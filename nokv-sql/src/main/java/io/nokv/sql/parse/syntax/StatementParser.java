@@ -12,6 +12,7 @@ import io.nokv.sql.parse.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -122,8 +123,12 @@ public final class StatementParser {
 
     private static ParsedStatement statement(TokenStream in) {
         if (in.acceptUnlisted("SHOW", "TABLES")) {
-            return parse("SELECT table_name FROM information_schema.tables WHERE table_schema = CURRENT_SCHEMA"
-                    + " ORDER BY table_name");
+            return parse(
+                    "SELECT table_name FROM information_schema.tables WHERE lower(table_schema) IN ('public', 'nokv')"
+                            + " ORDER BY table_name");
+        }
+        if (in.is("ALTER") && in.is(1, "SYSTEM") && in.is(2, "SET") && in.is(3, "NOKV") && in.is(5, "POSTGRES_MODE")) {
+            return postgresMode(in);
         }
         RelationStatementParser relations = new RelationStatementParser(in);
         if (relations.applies()) {
@@ -154,6 +159,18 @@ public final class StatementParser {
             case "SELECT", "WITH" -> queryOrTable(in);
             default -> planned(in, null, "a statement");
         };
+    }
+
+    private static ParsedStatement postgresMode(TokenStream in) {
+        in.expect("ALTER");
+        in.expect("SYSTEM");
+        SessionCommand set = Objects.requireNonNull(SessionCommandParser.RULES.get("SET")).apply(in);
+        if (!(set instanceof SessionCommand.Assign assign)
+                || !assign.assignments().getFirst().name().equalsIgnoreCase("nokv.postgres_mode")
+                || !Set.of(List.of("on"), List.of("true")).contains(assign.assignments().getFirst().values())) {
+            throw SqlState.NOT_SUPPORTED.failure("nokv.postgres_mode can only be set to on; it cannot be turned off");
+        }
+        return new ParsedStatement.EnablePostgresMode();
     }
 
     /** SELECT INTO becomes CREATE TABLE AS. Blanks replace the INTO clause, so that errors keep their positions. */
@@ -194,7 +211,9 @@ public final class StatementParser {
         String schema = names.size() == 1 ? Catalog.SCHEMA : names.getFirst();
         String columns = "SELECT column_name, data_type, character_maximum_length, is_nullable"
                 + " FROM information_schema.columns";
-        if (names.size() <= 2 && Catalog.isReserved(schema, names.getLast())) {
+        if (names.size() == 1
+                ? Catalog.isProtected(names.getLast())
+                : names.size() == 2 && Catalog.isReserved(schema, names.getLast())) {
             return parse(columns + " WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
                     + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT)
                     + "' ORDER BY ordinal_position");

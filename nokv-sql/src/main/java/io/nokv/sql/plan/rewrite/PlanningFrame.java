@@ -38,6 +38,11 @@ record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame 
     }
 
     @Override
+    public boolean isPostgresMode() {
+        throw noConstant();
+    }
+
+    @Override
     public String mount() {
         throw noConstant();
     }

@@ -113,7 +113,7 @@ final class EverydayValuesTest {
             assertNull(notice(connection, "BEGIN ISOLATION LEVEL REPEATABLE READ"));
             assertNull(notice(connection, "ROLLBACK"));
             assertTrue(notice(connection, "BEGIN ISOLATION LEVEL READ COMMITTED").getMessage()
-                    .matches(".*READ COMMITTED is ignored.*--postgres-defaults.*"));
+                    .matches(".*READ COMMITTED is ignored.*nokv postgres-mode.*"));
             assertNull(notice(connection, "SELECT 1"));
             assertEquals("repeatable read", run(connection, "SHOW transaction_isolation"));
             assertNull(notice(connection, "ROLLBACK"));

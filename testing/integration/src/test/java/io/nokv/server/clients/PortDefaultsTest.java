@@ -3,7 +3,6 @@ package io.nokv.server.clients;
 import static io.nokv.server.clients.Protocol.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,8 +57,8 @@ class PortDefaultsTest {
     @Test
     void theOptionChangesOnlyTheFieldsThatAreNotSet() {
         NokvConfig plain = ConfigFile.layers(null, directory).config();
-        assertEquals("nokv", plain.postgres().effectiveDialect(plain.jdbc()));
-        assertFalse(plain.jdbc().readCommitted());
+        assertEquals("nokv", plain.postgres().effectiveDialect(plain.jdbc(), false));
+        assertFalse(plain.jdbc().grantsReadCommitted(false));
 
         ConfigLayers layers = ConfigFile.layers(null, directory).flag("--postgres-defaults", "postgres.defaults", true);
         NokvConfig packaged = ConfigFile.find(PACKAGED, directory);
@@ -78,7 +77,7 @@ class PortDefaultsTest {
         NokvConfig.JdbcSection jdbc = new NokvConfig.JdbcSection(null, null, null, null, null, null, "postgresql",
                 null);
         assertEquals("postgresql", new PostgresSection(null, null, null).sessionDefaults(jdbc).get(Dialect.SETTING));
-        assertNull(new PostgresSection(null, null, "nokv").sessionDefaults(jdbc).get(Dialect.SETTING));
+        assertEquals("nokv", new PostgresSection(null, null, "nokv").sessionDefaults(jdbc).get(Dialect.SETTING));
         assertThrows(ConfigException.class, () -> new PostgresSection(null, null, "oracle"));
     }
 }

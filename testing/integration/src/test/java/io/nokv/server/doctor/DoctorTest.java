@@ -65,7 +65,7 @@ class DoctorTest {
     void aPlainServerIsPointedToTheOption() {
         Finding finding = SqlDefaultsCheck.check(NokvConfig.defaults());
         found(Severity.WARNING, "READ COMMITTED is ignored", finding);
-        assertTrue(finding.advice().contains("--postgres-defaults"), finding.toString());
+        assertTrue(finding.advice().contains("nokv postgres-mode"), finding.toString());
     }
 
     @Test

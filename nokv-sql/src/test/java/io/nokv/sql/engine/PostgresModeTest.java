@@ -1,0 +1,157 @@
+package io.nokv.sql.engine;
+
+import static io.nokv.sql.engine.RowLocksTest.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The schemas, the transactions and the defaults of a database in PostgreSQL mode. */
+final class PostgresModeTest {
+    static final String ENABLE = "ALTER SYSTEM SET nokv.postgres_mode = on";
+
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+    private SqlSession session = sql.session;
+
+    @AfterEach
+    void close() {
+        session.close();
+        sql.close();
+    }
+
+    private void enable() {
+        execute(ENABLE);
+        session = sql.openSession();
+    }
+
+    private void execute(String... statements) {
+        Stream.of(statements).forEach(statement -> sql.run(session, statement).close());
+    }
+
+    private void check(String expected, String statement) {
+        assertEquals(expected, run(session, statement), statement);
+    }
+
+    @Test
+    void onlyASuperuserEnablesItAndNobodyDisablesIt() {
+        execute("CREATE USER root SUPERUSER", "CREATE USER ada", "GRANT ALL ON MOUNT m TO ada");
+        AccessControl access = new AccessControl(sql.fs.namespace(), false);
+        try (SqlSession ada = sql.engine.forClients(access::as, access::isAdministrator)
+                .open(new SqlEngine.SessionOptions("m", "ada", "ada", ZoneOffset.UTC))) {
+            assertEquals("42501", run(ada, ENABLE));
+            assertEquals("0A000", run(ada, "SET ROLE root"));
+            sql.run(ada, "SET ROLE 'ada'").close();
+            assertEquals("ada", run(ada, "SHOW role"));
+        }
+        check("55P02", "SET nokv.postgres_mode = on");
+        check("off", "SHOW nokv.postgres_mode");
+        enable();
+        check("on", "SHOW nokv.postgres_mode");
+        check("0A000", "ALTER SYSTEM SET nokv.postgres_mode = off");
+    }
+
+    @Test
+    void usersTablesHideBuiltInOnes() {
+        execute("CREATE TABLE old (n int)");
+        check("42P07", "CREATE TABLE snapshots (n int)");
+        enable();
+        for (String name : List.of("sessions", "sources", "snapshots", "nodes")) {
+            String count = "SELECT count(*) FROM ";
+            String builtIn = run(session, count + name);
+            execute("DROP TABLE IF EXISTS " + name,
+                    "CREATE TABLE IF NOT EXISTS " + name + " (n serial PRIMARY KEY, v int)",
+                    "INSERT INTO " + name + " (v) VALUES (1), (2), (3)", "CREATE INDEX ON " + name + " (v)",
+                    "ALTER TABLE " + name + " ALTER v TYPE bigint", "DELETE FROM " + name + " WHERE v = 1");
+            check("2", count + name);
+            check("2 3", "SELECT public." + name + ".v FROM public." + name + " ORDER BY 1");
+            check(builtIn, count + "nokv." + name);
+            check("n v", "DESCRIBE " + name);
+            assertNotEquals("changed 0", run(session, "DROP TABLE nokv." + name));
+        }
+        check("0", "SELECT count(*) FROM nokv.old");
+        check("old", "SELECT 'nokv.old'::regclass::text");
+        check("nodes old sessions snapshots sources",
+                "SELECT tablename FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1");
+        execute("SET search_path = nokv, public");
+        check("0", "SELECT count(*) FROM snapshots");
+    }
+
+    @Test
+    void noBuiltInTableIsChangedByMistake() {
+        enable();
+        for (String name : List.of("files", "entries", "dentries", "inodes", "xattrs", "public.files",
+                "nokv.sessions")) {
+            check("42P07", "CREATE TABLE IF NOT EXISTS " + name + " (n int)");
+        }
+        check("42P01", "DELETE FROM sessions");
+        check("42P01", "DELETE FROM public.files");
+        check("42P01", "INSERT INTO quotas (limit_bytes) VALUES (1000)");
+        check("changed 1", "INSERT INTO nokv.quotas (limit_bytes) VALUES (1000)");
+        check("changed 1", "UPDATE nokv.quotas SET limit_bytes = 2000");
+        check("changed 1", "INSERT INTO files (path) VALUES ('/a')");
+        check("", "SELECT relname FROM pg_class WHERE relname = 'files' AND pg_table_is_visible(oid)");
+        check("true", "SELECT to_regclass('files') IS NULL AND to_regclass('nokv.files') = 'files'::regclass");
+        // This session began before the switch.
+        assertEquals("changed 0", run(sql.session, "DELETE FROM sessions"));
+        execute("CREATE TABLE sessions (n int)");
+        assertEquals("42P01", run(sql.session, "DELETE FROM sessions"));
+    }
+
+    @Test
+    void viewsKeepTheirBindings() {
+        execute("CREATE VIEW earlier AS SELECT count(*) AS n FROM snapshots", "CREATE VIEW changes AS SELECT 7 AS n",
+                "CREATE VIEW over_view AS SELECT a.n + b.n AS n FROM\"changes\" a, \"nokv\".changes b",
+                "CREATE VIEW over_table AS SELECT count(*) AS n FROM sources");
+        enable();
+        execute("CREATE VIEW between_them AS SELECT count(*) AS n FROM snapshots",
+                "CREATE TABLE snapshots AS SELECT 5 AS n",
+                "CREATE VIEW sources AS SELECT 1 AS n", "CREATE VIEW later AS\n SELECT *\n FROM snapshots",
+                "CREATE TEMP VIEW own AS SELECT n FROM snapshots");
+        Map.of("earlier", "0", "between_them", "0", "over_table", "0", "over_view", "14", "changes", "7", "later", "5",
+                "own", "5")
+                .forEach((view, value) -> check(value, "SELECT n FROM " + view));
+    }
+
+    @Test
+    void beginMeansReadCommitted() {
+        enable();
+        execute("CREATE TABLE t AS SELECT 1 AS n", "BEGIN", "SELECT * FROM t");
+        sql.update("UPDATE t SET n = n + 1");
+        execute("UPDATE t SET n = n + 1", "COMMIT", "BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT * FROM t");
+        sql.update("UPDATE t SET n = n + 1");
+        check("3", "SELECT n FROM t");
+    }
+
+    @Test
+    void nowIsTheStartOfTheTransaction() {
+        enable();
+        execute("CREATE TABLE t (seen timestamptz DEFAULT now())", "BEGIN",
+                "INSERT INTO t VALUES (DEFAULT), (CURRENT_TIMESTAMP), ('now')");
+        sql.fs.clock.passNanos(3_000_000);
+        check("changed 0", "DELETE FROM t WHERE seen < now()");
+        check("true", "SELECT statement_timestamp() > transaction_timestamp()");
+        execute("COMMIT");
+        check("changed 3", "DELETE FROM t WHERE seen < now()");
+    }
+
+    @Test
+    void explicitSettingsWin() {
+        enable();
+        String like = "SELECT 'a_' LIKE 'a\\_'";
+        check("true", like);
+        try (SqlSession configured = sql.engine.open(new SqlEngine.SessionOptions("m", "")
+                .withDefaults(Map.of("nokv.dialect", "nokv", "nokv.read_committed", "off")))) {
+            assertEquals("false", run(configured, like));
+            assertEquals("repeatable read", run(configured, "SHOW default_transaction_isolation"));
+        }
+    }
+}
