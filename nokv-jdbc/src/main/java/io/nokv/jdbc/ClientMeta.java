@@ -347,6 +347,28 @@ final class ClientMeta extends MetaImpl {
         return getTables(ch, catalog, Pat.of(schema), Pat.of(table), List.of("nokv:primary-keys"));
     }
 
+    @Override
+    public MetaResultSet getImportedKeys(ConnectionHandle ch, String catalog, String schema, String table) {
+        return getCrossReference(ch, null, null, null, catalog, schema, table);
+    }
+
+    @Override
+    public MetaResultSet getExportedKeys(ConnectionHandle ch, String catalog, String schema, String table) {
+        return getCrossReference(ch, catalog, schema, table, null, null, null);
+    }
+
+    /** Sends the parent's name in place of the catalog. Both tables are always in one schema. */
+    @Override
+    public MetaResultSet getCrossReference(ConnectionHandle ch, String parentCatalog, String parentSchema,
+            String parentTable, String foreignCatalog, String foreignSchema, String foreignTable) {
+        MetaResultSet keys = getTables(ch, parentTable, Pat.of(foreignSchema == null ? parentSchema : foreignSchema),
+                Pat.of(foreignTable), List.of("nokv:foreign-keys"));
+        // A server before release 0.6.0 has no foreign keys, and returns an empty list of tables.
+        return keys.signature.columns.get(0).columnName.equals("PKTABLE_CAT")
+                ? keys
+                : super.getImportedKeys(ch, foreignCatalog, foreignSchema, foreignTable);
+    }
+
     /** A table is in no catalog, so this is where the server looks for {@code unique}. */
     @Override
     public MetaResultSet getIndexInfo(ConnectionHandle ch, String catalog, String schema, String table, boolean unique,

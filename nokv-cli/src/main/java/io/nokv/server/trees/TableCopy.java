@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.server.backup.BackupMount;
+import io.nokv.sql.catalog.DefinitionCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -42,7 +43,7 @@ final class TableCopy {
         this.from = from;
         this.target = target;
         this.isOfMount = isOfMount;
-        this.tables = new ArrayList<>(tables);
+        this.tables = RestoredReferences.parentsFirst(tables);
         this.finish = isOfMount
                 ? new TableRestore.Finish(from.usage().limitBytes(),
                         source.tableCreators().stream().flatMap(source::granteeName).toList())
@@ -69,6 +70,13 @@ final class TableCopy {
             reservesIds = e.reason() != Reason.UNSUPPORTED;
             if (reservesIds && e.reason() != Reason.MOUNT_NOT_FOUND) {
                 throw e;
+            }
+        }
+        for (StoredTable table : tables) {
+            if (!reservesIds && DefinitionCodec.needsFormat6(table.definition())) {
+                throw new NamespaceException(Reason.UNSUPPORTED,
+                        "nothing was restored, because the definition of table " + table.name()
+                                + " requires release 0.6.0 or later on every node");
             }
         }
         if (tables.removeIf(table -> copied.contains(table.name()))) {
@@ -111,7 +119,12 @@ final class TableCopy {
     }
 
     /** Gives the table new ids. Its definition refers to key spaces and sequences only by their positions. */
-    private void copy(StoredTable table, Iterator<Long> ids, boolean withGrants) {
+    private void copy(StoredTable original, Iterator<Long> ids, boolean withGrants) {
+        StoredTable table = isOfMount
+                ? original
+                : RestoredReferences.alone(original,
+                        key -> target.leftBehind(key, "add it with ALTER TABLE, which checks the rows"));
+        TableReader.Size size = from.size(original);
         StoredTable copy = new StoredTable(ids.next(), table.name(), ids.next(), Principals.NO_ID, List.of(),
                 table.spaces().stream().map(_ -> ids.next()).toList(),
                 table.sequences().stream().map(_ -> ids.next()).toList(),
@@ -136,7 +149,10 @@ final class TableCopy {
             target.warn("table " + table.name() + " gets its former grants for " + String.join(", ", grants.keySet())
                     + "; revoke any that no longer apply");
         }
-        target.send(new TableRestore.Publish(copy, from.size(table),
+        target.send(new TableRestore.Publish(copy,
+                new TableReader.Size(size.rows(),
+                        table.spaces().stream().map(space -> size.bytes().get(original.spaces().indexOf(space)))
+                                .toList()),
                 table.sequences().stream().map(sequence -> from.reservedValues(table, sequence)).toList(),
                 source.ownerName(latest.owner()), grants));
     }

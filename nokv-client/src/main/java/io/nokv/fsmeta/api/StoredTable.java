@@ -10,7 +10,7 @@ import java.util.Map;
  * @param id stays the same when the table is renamed, altered or truncated
  * @param version the definition version. The storage sets it, and never uses a number twice in a mount
  * @param owner the {@link User#id} of the owner, or {@link Principals#NO_ID}
- * @param spaces the ids of the table's key spaces. The first holds the rows, and each further one the entries of an index
+ * @param spaces the ids of the table's key spaces. The first holds the rows, and each further one the entries of an index or its guards
  * @param sequences the ids of the counters for identity columns and hidden keys
  * @param otherNames further relation names that the table occupies, such as those of its indexes
  */
@@ -25,7 +25,7 @@ public record StoredTable(long id, String name, long version, long owner, List<A
     /** The bits of the privileges by their names in SQL. */
     public static final Map<String, Integer> PRIVILEGES = Map.of("SELECT", StoredTable.SELECT, "INSERT",
             StoredTable.INSERT, "UPDATE", StoredTable.UPDATE, "DELETE", StoredTable.DELETE, "TRUNCATE",
-            StoredTable.TRUNCATE);
+            StoredTable.TRUNCATE, "REFERENCES", StoredTable.REFERENCES);
     /** The grantee that stands for every user. */
     public static final long PUBLIC = StoredView.PUBLIC;
 
@@ -35,7 +35,9 @@ public record StoredTable(long id, String name, long version, long owner, List<A
     public static final int UPDATE = 4;
     public static final int DELETE = 8;
     public static final int TRUNCATE = 16;
-    public static final int ALL = SELECT | INSERT | UPDATE | DELETE | TRUNCATE;
+    /** The right to create a foreign key to the table. Since format 6. */
+    public static final int REFERENCES = 32;
+    public static final int ALL = SELECT | INSERT | UPDATE | DELETE | TRUNCATE | REFERENCES;
     /** The right to alter, drop and grant, which the owner and superusers have. It cannot be granted. */
     public static final int OWN = 1 << 30;
 

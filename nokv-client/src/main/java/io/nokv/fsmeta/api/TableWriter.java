@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.api;
 
+import io.nokv.base.codec.CounterRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,49 @@ public interface TableWriter extends TableReader {
      */
     default boolean hasChangedSince(StoredTable table, long version) {
         throw new NamespaceException(Reason.UNSUPPORTED, "this implementation cannot detect changes of a table");
+    }
+
+    /** Makes the commit fail if another transaction writes to a table or alters it after this transaction's version. */
+    default void requireUnchanged(StoredTable table) {
+        throw NamespaceException.notImplemented(this, "requireUnchanged");
+    }
+
+    /** Returns the value of a guard, which is an entry that other transactions can {@linkplain #dependOnGuards depend on}. It is a stored format. */
+    static byte[] guardValue() {
+        return new CounterRecord(new byte[0], 0).encode();
+    }
+
+    /**
+     * Makes this transaction conflict with the concurrent deletion of guards, whichever commits first. Transactions that depend on the same guard do not
+     * conflict.
+     *
+     * @param keys at which this transaction reads a {@link #guardValue}
+     */
+    default void dependOnGuards(StoredTable table, long space, List<byte[]> keys) {
+        throw NamespaceException.notImplemented(this, "dependOnGuards");
+    }
+
+    /** Works like {@link #lockKeys} with SHARE and WAIT, but only a deleted guard counts as CHANGED. A transaction with many locks takes no more. */
+    default List<RowLockRequest.Outcome> lockGuards(StoredTable table, long space, List<byte[]> keys) {
+        throw NamespaceException.notImplemented(this, "lockGuards");
+    }
+
+    /** Returns a table under any name as this transaction reads it now, or null if it was dropped. */
+    default @Nullable StoredTable findAgain(StoredTable table) {
+        throw NamespaceException.notImplemented(this, "findAgain");
+    }
+
+    /**
+     * Returns these tables without checks of privileges, because a foreign key also holds for tables that the user cannot access. The caller must not
+     * reveal their rows.
+     */
+    default TableWriter forConstraints() {
+        return this;
+    }
+
+    /** Fails with UNSUPPORTED while a cluster has nodes that cannot read a storage format. The message starts with {@code feature}. */
+    default void requireFormat(int format, String feature) {
+        throw NamespaceException.notImplemented(this, "requireFormat");
     }
 
     /** Replaces the {@link #creators}. The commit fails with CONFLICT if another transaction has done so meanwhile. */

@@ -96,6 +96,16 @@ final class GuardedTables extends GuardedTableReader<TableWriter> implements Tab
     }
 
     @Override
+    public TableWriter forConstraints() {
+        return all.forConstraints();
+    }
+
+    @Override
+    public void requireFormat(int format, String feature) {
+        all.requireFormat(format, feature);
+    }
+
+    @Override
     public void setCreators(List<Long> creators) {
         rights.requireAdministrator("grant or revoke the privilege to create tables");
         all.setCreators(creators);

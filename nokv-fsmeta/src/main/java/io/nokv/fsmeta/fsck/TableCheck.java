@@ -223,9 +223,12 @@ final class TableCheck {
     /** Adds the index entries of a row to the digests. Returns false if the row is damaged. */
     private static boolean expect(TableCodec.Layout layout, byte[] key, byte[] value, List<Digest> expected) {
         try {
-            List<TableCodec.Entry> entries = layout.indexEntries(key, value);
+            List<TableCodec.@Nullable Entry> entries = layout.indexEntries(key, value);
             for (int i = 1; i < expected.size(); i++) {
-                expected.get(i).add(entries.get(i - 1).key(), entries.get(i - 1).value());
+                TableCodec.Entry entry = entries.get(i - 1);
+                if (entry != null) {
+                    expected.get(i).add(entry.key(), entry.value());
+                }
             }
             return true;
         } catch (RuntimeException _) {

@@ -20,11 +20,13 @@ import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.api.TableLock;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.session.Session;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** The same engine, which keeps users within their quotas and tells an observer of statements that end. Thread-safe. */
 final class ObservedSqlEngine implements SqlEngine {
@@ -191,24 +193,57 @@ final class ObservedSqlEngine implements SqlEngine {
         @Override
         public long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId,
                 long timeoutMillis) {
+            return observed(statement.sql(), statementId,
+                    () -> executor.executeBatch(statement, rows, statementId, admit(timeoutMillis)));
+        }
+
+        private <T> T observed(String sql, long statementId, Supplier<T> work) {
             long start = System.nanoTime();
-            Statements.Running running = statements.begin(statement.sql(), options, this,
-                    () -> executor.cancel(statementId));
+            Statements.Running running = statements.begin(sql, options, this, () -> executor.cancel(statementId));
             SqlFailure failure = null;
             try {
-                return executor.executeBatch(statement, rows, statementId, admit(timeoutMillis));
+                return work.get();
             } catch (SqlFailure e) {
                 failure = e;
                 throw e;
             } finally {
                 statements.end(running);
-                observer.ended(statement.sql(), options, System.nanoTime() - start, failure);
+                observer.ended(sql, options, System.nanoTime() - start, failure);
             }
         }
 
         @Override
-        public void continueBatch() {
-            executor.continueBatch();
+        public long[] copy(PreparedSql insert, List<List<Object>> rows, boolean continues, long statementId,
+                long timeoutMillis) {
+            return observed(insert.sql(), statementId,
+                    () -> executor.copy(insert, rows, continues, statementId, admit(timeoutMillis)));
+        }
+
+        @Override
+        public void lockTables(List<TableLock> tables, long statementId, long timeoutMillis) {
+            observed("LOCK TABLE", statementId, () -> {
+                executor.lockTables(tables, statementId, admit(timeoutMillis));
+                return tables;
+            });
+        }
+
+        @Override
+        public void setConstraints(List<String> names, boolean deferred, long statementId, long timeoutMillis) {
+            observed("SET CONSTRAINTS", statementId, () -> {
+                executor.setConstraints(names, deferred, statementId, admit(timeoutMillis));
+                return names;
+            });
+        }
+
+        @Override
+        public void checkConstraints(boolean all, long statementId, long timeoutMillis) {
+            long start = System.nanoTime();
+            try {
+                executor.checkConstraints(all, statementId, account.timeoutMillis(timeoutMillis));
+            } catch (SqlFailure e) {
+                observer.ended(all ? "COMMIT" : "COPY", options, System.nanoTime() - start, e);
+                throw e;
+            }
         }
 
         @Override

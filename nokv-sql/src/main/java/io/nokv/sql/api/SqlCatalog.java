@@ -72,7 +72,20 @@ public record SqlCatalog(String schema, List<String> twins, List<Table> tables, 
      * @param defaults the text of each default, by column name
      * @param numbered the names of the serial and identity columns
      */
-    public record Definition(String keyName, Map<String, String> defaults, Set<String> numbered, List<Index> indexes) {}
+    public record Definition(String keyName, Map<String, String> defaults, Set<String> numbered, List<Index> indexes,
+            List<Reference> references) {
+        public Definition(String keyName, Map<String, String> defaults, Set<String> numbered, List<Index> indexes) {
+            this(keyName, defaults, numbered, indexes, List.of());
+        }
+    }
+
+    /**
+     * A foreign key. The rules and the deferrability are constants of {@link java.sql.DatabaseMetaData}.
+     *
+     * @param parentKey the name of the referenced key; null if the user cannot see the parent
+     */
+    public record Reference(String name, List<String> columns, String parent, List<String> parentColumns,
+            @Nullable String parentKey, int updateRule, int deleteRule, int deferrability) {}
 
     /**
      * An index beside the primary key. These come and go, so a session knows them.

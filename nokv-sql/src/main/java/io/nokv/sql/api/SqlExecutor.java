@@ -45,8 +45,21 @@ public interface SqlExecutor extends AutoCloseable {
         return counts;
     }
 
-    /** Makes the next {@link #executeBatch} a part of the previous one, so that it reads the same version at READ COMMITTED. */
-    default void continueBatch() {}
+    /**
+     * Works like {@link #executeBatch} for some rows of a COPY. The references within the table wait for {@link #checkConstraints}.
+     *
+     * @param continues whether the COPY has inserted earlier batches, whose version it then reads at READ COMMITTED
+     */
+    long[] copy(PreparedSql insert, List<List<Object>> rows, boolean continues, long statementId, long timeoutMillis);
+
+    /** Executes LOCK TABLE in the open transaction. All requests have the same mode. */
+    void lockTables(List<TableLock> tables, long statementId, long timeoutMillis);
+
+    /** Executes SET CONSTRAINTS in the open transaction. No names mean all constraints. */
+    void setConstraints(List<String> names, boolean deferred, long statementId, long timeoutMillis);
+
+    /** Runs the pending checks of the foreign keys that are not deferred, or of all. All must have run before {@link #commit}. */
+    void checkConstraints(boolean all, long statementId, long timeoutMillis);
 
     /** See {@link SqlSession#cancel}. */
     boolean cancel(long statementId);

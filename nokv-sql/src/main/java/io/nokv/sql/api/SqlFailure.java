@@ -13,6 +13,8 @@ public final class SqlFailure extends RuntimeException {
     private final String reason;
     private final String problem;
     private String hint;
+    private String table;
+    private String constraint;
     private int line;
     private int column;
     private int parameter;
@@ -29,6 +31,8 @@ public final class SqlFailure extends RuntimeException {
     private SqlFailure copy(String newProblem) {
         SqlFailure copy = new SqlFailure(sqlState, reason, newProblem, getCause());
         copy.hint = hint;
+        copy.table = table;
+        copy.constraint = constraint;
         copy.line = line;
         copy.column = column;
         copy.parameter = parameter;
@@ -58,6 +62,24 @@ public final class SqlFailure extends RuntimeException {
         SqlFailure copy = copy(problem);
         copy.hint = remedy;
         return copy;
+    }
+
+    /** Returns this failure as the violation of a table's constraint or unique index. */
+    public SqlFailure ofConstraint(String tableName, String constraintName) {
+        SqlFailure copy = copy(problem);
+        copy.table = tableName;
+        copy.constraint = constraintName;
+        return copy;
+    }
+
+    /** Returns the name of the violated constraint, or null. */
+    public String constraint() {
+        return constraint;
+    }
+
+    /** Returns the table of the violated constraint, or null. */
+    public String table() {
+        return table;
     }
 
     /** Returns the remedy, or null. */

@@ -16,6 +16,9 @@ abstract class MetadataCalls implements ProtobufMeta {
     /** As the only entry of getTables' type list: the rows of getFunctions for the name pattern. */
     public static final String FUNCTIONS = "nokv:functions";
 
+    /** As the only entry of getTables' type list: the rows of getCrossReference. The catalog names the parent, and the table the child. */
+    public static final String FOREIGN_KEYS = "nokv:foreign-keys";
+
     /** Runs {@code work} in the connection's turn, with failures translated. */
     abstract <T> T on(String connectionId, Function<ClientConnection, T> work);
 
@@ -45,6 +48,9 @@ abstract class MetadataCalls implements ProtobufMeta {
                 }
                 case INDEX_INFO -> {
                     return getIndexInfo(ch, catalog, schema.s, table.s, UNIQUE.equals(catalog), true);
+                }
+                case FOREIGN_KEYS -> {
+                    return answer(ch, m -> m.foreignKeys(schema.s, catalog, table.s));
                 }
                 case FUNCTIONS -> {
                     return getFunctions(ch, catalog, schema, table);
@@ -133,18 +139,18 @@ abstract class MetadataCalls implements ProtobufMeta {
 
     @Override
     public MetaResultSet getImportedKeys(ConnectionHandle ch, String catalog, String schema, String table) {
-        return none(ch, "FKTABLE_NAME");
+        return answer(ch, m -> m.foreignKeys(schema, null, table));
     }
 
     @Override
     public MetaResultSet getExportedKeys(ConnectionHandle ch, String catalog, String schema, String table) {
-        return none(ch, "FKTABLE_NAME");
+        return answer(ch, m -> m.foreignKeys(schema, table, null));
     }
 
     @Override
     public MetaResultSet getCrossReference(ConnectionHandle ch, String parentCatalog, String parentSchema,
             String parentTable, String foreignCatalog, String foreignSchema, String foreignTable) {
-        return none(ch, "FKTABLE_NAME");
+        return answer(ch, m -> m.foreignKeys(foreignSchema, parentTable, foreignTable));
     }
 
     @Override

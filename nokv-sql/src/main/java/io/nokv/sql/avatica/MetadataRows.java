@@ -168,6 +168,34 @@ final class MetadataRows {
                 "COLUMN_NAME", String.class, "KEY_SEQ", short.class, "PK_NAME", String.class), rows);
     }
 
+    /** Lists the columns of the foreign keys between two tables. A null name means any table. */
+    Answer foreignKeys(String schema, String parent, String child) {
+        List<List<Object>> rows = new ArrayList<>();
+        for (Found found : child != null
+                ? table(schema, child)
+                : tables(Meta.Pat.of("".equals(schema) ? null : schema), Meta.Pat.of(null))) {
+            SqlCatalog.Table t = found.table();
+            for (SqlCatalog.Reference key : t.definition() == null
+                    ? List.<SqlCatalog.Reference>of()
+                    : t.definition().references()) {
+                for (int i = 0; i < key.columns().size()
+                        && (parent == null || parent.equalsIgnoreCase(key.parent())); i++) {
+                    rows.add(Arrays.asList(null, found.schema(), key.parent(), key.parentColumns().get(i), null,
+                            found.schema(), t.name(), key.columns().get(i), (short) (i + 1),
+                            (short) key.updateRule(), (short) key.deleteRule(), key.name(), key.parentKey(),
+                            (short) key.deferrability()));
+                }
+            }
+        }
+        rows.sort(Comparator.comparing(row -> (String) row.get(2)));
+        return new Answer(columns("PKTABLE_CAT", String.class, "PKTABLE_SCHEM", String.class, "PKTABLE_NAME",
+                String.class, "PKCOLUMN_NAME", String.class,
+                "FKTABLE_CAT", String.class, "FKTABLE_SCHEM", String.class, "FKTABLE_NAME", String.class,
+                "FKCOLUMN_NAME", String.class, "KEY_SEQ", short.class,
+                "UPDATE_RULE", short.class, "DELETE_RULE", short.class, "FK_NAME", String.class, "PK_NAME",
+                String.class, "DEFERRABILITY", short.class), new ArrayList<>(rows));
+    }
+
     /** Lists the primary key, and then the unique indexes before the others. {@code ofBuiltIn} are the indexes of the built-in tables. */
     Answer indexInfo(String schema, String name, boolean onlyUnique, List<SqlCatalog.Index> ofBuiltIn) {
         List<Object> rows = new ArrayList<>();

@@ -19,15 +19,24 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The stored encoding of a permanent table's definition, which docs/internals/storage.md describes. Any change needs a new {@link #VERSION}. */
+/** The stored encoding of a permanent table's definition, which docs/internals/storage.md describes. A new property needs a new section. */
 public final class DefinitionCodec {
     private static final int VERSION = 1;
+    /** Since format 6: tagged sections follow the body of {@link #VERSION}. A definition without sections keeps that version. */
+    private static final int WITH_SECTIONS = 2;
+    private static final int REFERENCES = 1;
 
     private DefinitionCodec() {}
 
+    /** Returns whether release 0.5.0 cannot read an encoded definition. */
+    public static boolean needsFormat6(byte[] definition) {
+        return new Input(ByteBuffer.wrap(definition)).number() != VERSION;
+    }
+
     public static byte[] encode(TableDefinition table) {
+        byte[] sections = sections(table);
         Output out = new Output();
-        out.number(VERSION);
+        out.number(sections.length == 0 ? VERSION : WITH_SECTIONS);
         out.text(table.label());
         out.text(table.comment());
         out.number(table.nextId());
@@ -49,7 +58,38 @@ public final class DefinitionCodec {
             out.text(check.expression());
             out.list(check.columns(), column -> out.number(column));
         });
+        out.bytes.writeBytes(sections);
         return out.bytes.toByteArray();
+    }
+
+    private static byte[] sections(TableDefinition table) {
+        Output out = new Output();
+        if (!table.references().isEmpty()) {
+            out.number(REFERENCES);
+            encode(table.references(), out);
+        }
+        return out.bytes.toByteArray();
+    }
+
+    private static void encode(References references, Output out) {
+        out.list(references.outgoing(), key -> {
+            out.number(key.id());
+            out.text(key.name());
+            out.list(key.columns(), column -> out.number(column));
+            out.text(key.parent());
+            out.list(key.parentColumns(), out::text);
+            out.number(key.parentIndex());
+            out.text(key.rules().onUpdate().name());
+            out.text(key.rules().onDelete().name());
+            out.flag(key.rules().matchFull());
+            out.flag(key.rules().deferrable());
+            out.flag(key.rules().initiallyDeferred());
+        });
+        out.list(references.incoming(), incoming -> {
+            out.text(incoming.child());
+            out.number(incoming.constraint());
+            out.number(incoming.index());
+        });
     }
 
     private static void encode(TableColumn column, Field field, Output out) {
@@ -78,13 +118,19 @@ public final class DefinitionCodec {
         try {
             Input in = new Input(ByteBuffer.wrap(stored.definition()));
             long version = in.number();
-            if (version != VERSION) {
+            if (version != VERSION && version != WITH_SECTIONS) {
                 throw SqlState.NOT_SUPPORTED.failure("the definition of table " + stored.name() + " has the encoding "
                         + version + ", which this release cannot read; upgrade the server");
             }
             TableDefinition table = decode(in, new TableDefinition.Stored(mount, stored));
-            if (in.bytes.hasRemaining() || stored.spaces().size() != 1 + table.secondaryIndexes().size()) {
-                throw new IllegalArgumentException("the definition does not match its length or the key spaces");
+            if (in.bytes.hasRemaining() != (version == WITH_SECTIONS)) {
+                throw new IllegalArgumentException("the definition does not match its length");
+            }
+            while (in.bytes.hasRemaining()) {
+                table = withSection(table, in);
+            }
+            if (stored.spaces().size() != table.spaceCount()) {
+                throw new IllegalArgumentException("the definition does not match the key spaces");
             }
             return table;
         } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException
@@ -114,7 +160,25 @@ public final class DefinitionCodec {
                 in.flag(), in.flag(), in.flag()));
         List<Check> checks = in.list(() -> new Check(in.text(), in.text(), in.list(position)));
         return new TableDefinition(name, label, comment, List.copyOf(columns), fields, indexes, checks,
-                TableDefinition.OnCommit.PRESERVE_ROWS, nextId, stored);
+                TableDefinition.OnCommit.PRESERVE_ROWS, nextId, References.NONE, stored);
+    }
+
+    private static TableDefinition withSection(TableDefinition table, Input in) {
+        int tag = in.integer();
+        return switch (tag) {
+            case REFERENCES -> table.with(references(in, table.columns().size()));
+            default -> throw new IllegalArgumentException("unknown section " + tag);
+        };
+    }
+
+    private static References references(Input in, int columns) {
+        return new References(
+                in.list(() -> new ForeignKey(in.integer(), in.text(),
+                        in.list(() -> Objects.checkIndex(in.integer(), columns)), in.text(), in.list(in::text),
+                        in.integer(),
+                        new ForeignKey.Rules(ForeignKey.Action.valueOf(in.text()), ForeignKey.Action.valueOf(in.text()),
+                                in.flag(), in.flag(), in.flag()))),
+                in.list(() -> new References.Incoming(in.text(), in.integer(), in.integer())));
     }
 
     private static SequenceDefinition sequence(Input in, String table) {

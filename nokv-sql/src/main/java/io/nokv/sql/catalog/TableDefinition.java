@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TableDefinition(String name, String label, String comment, List<TableColumn> columns,
         List<Field> fields, List<Index> indexes, List<Check> checks, OnCommit onCommit, int nextId,
+        References references,
         @Nullable Stored stored) {
     /** The schema of temporary tables and views. */
     public static final String TEMP_SCHEMA = "pg_temp";
@@ -166,6 +167,28 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         return Objects.requireNonNull(stored).table.spaces().get(1 + secondaryIndexes().indexOf(index));
     }
 
+    /** Returns the index with an ID, which must exist. */
+    public Index index(int id) {
+        return indexes.stream().filter(index -> index.id == id).findFirst().orElseThrow();
+    }
+
+    /** Returns the key space with the guards of an index that a foreign key refers to. */
+    public long guardSpaceOf(int index) {
+        return Objects.requireNonNull(stored).table.spaces()
+                .get(1 + secondaryIndexes().size() + references.guarded().indexOf(index));
+    }
+
+    /** Returns the number of key spaces that the table needs. */
+    public int spaceCount() {
+        return 1 + secondaryIndexes().size() + references.guarded().size();
+    }
+
+    /** Returns the definition with other foreign keys. Its key spaces fit them only after it has been stored. */
+    public TableDefinition with(References others) {
+        return new TableDefinition(name, label, comment, columns, fields, indexes, checks, onCommit, nextId, others,
+                stored);
+    }
+
     /** Returns the counter of a permanent table's serial or identity column. */
     public long counterOf(int column) {
         int before = (int) fields.stream().limit(column).filter(field -> field.sequence != null).count();
@@ -210,7 +233,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         List<Field> fields = IntStream.range(0, columns.size())
                 .mapToObj(i -> new Field(i + 1, columns.get(i).name(), null, null, Identity.NONE, null)).toList();
         return new TableDefinition(name, name, "", columns, fields, List.of(), List.of(), onCommit, columns.size() + 1,
-                null);
+                References.NONE, null);
     }
 
     /** One form of a table in the planner's catalog. */

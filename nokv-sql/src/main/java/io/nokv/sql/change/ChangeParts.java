@@ -9,6 +9,8 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.scan.TempScan;
+import io.nokv.sql.foreignkey.Enforcer;
+import io.nokv.sql.foreignkey.LinkedTables;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,17 +41,27 @@ public final class ChangeParts implements AutoCloseable {
     private final Map<String, StoredRows> stored = new TreeMap<>();
     private final List<RowSet> touched = new ArrayList<>(0);
     private boolean hasSeveralParts;
+    private final Function<LinkedTables, Enforcer> enforcers;
+    /** Null until a part changes a table with foreign keys. */
+    private @Nullable Enforcer enforcer;
+    private @Nullable String unchecked;
     private final AffectedRows affected;
     private final List<StatementRows> results = new ArrayList<>();
     /** The result of the main part, until the caller takes it over. */
     private Changes.@Nullable Done main;
 
     /** @param base has the temporary tables that the parts change */
-    public ChangeParts(Execution execution, TempSchema base, Clock clock) {
+    public ChangeParts(Execution execution, TempSchema base, Clock clock, Function<LinkedTables, Enforcer> enforcers) {
+        this.enforcers = enforcers;
         this.execution = execution;
         this.base = base;
         this.clock = clock;
         this.affected = new AffectedRows(execution);
+    }
+
+    /** Leaves the foreign keys of a table to the caller, which checks all its rows afterwards. */
+    public void skipForeignKeysOf(TableDefinition table) {
+        unchecked = table.name();
     }
 
     /**
@@ -71,6 +84,9 @@ public final class ChangeParts implements AutoCloseable {
             }
         } else {
             parts.forEach(part -> run(part, null));
+        }
+        if (enforcer != null) {
+            enforcer.finish();
         }
         TempSchema schema = base;
         for (TempWriter writer : writers.values()) {
@@ -126,7 +142,18 @@ public final class ChangeParts implements AutoCloseable {
             touched.add(keys);
         }
         return new StoredRows(change.definition(), storage, keys, execution.rowMemory().newSlot()::set,
-                (space, unique) -> StatementLocks.lockUniqueKeys(execution, table, space, unique));
+                (space, unique) -> StatementLocks.lockUniqueKeys(execution, table, space, unique),
+                listener(change.definition(), txn));
+    }
+
+    private StoredRows.Listener listener(TableDefinition table, NamespaceTxn txn) {
+        if (table.references().isEmpty() || table.name().equals(unchecked)) {
+            return (_, _, _) -> {};
+        }
+        if (enforcer == null) {
+            enforcer = enforcers.apply(new LinkedTables(execution, txn));
+        }
+        return enforcer;
     }
 
     /** Reads the whole result before the commit, because an error in it must undo the changes. */
@@ -148,7 +175,7 @@ public final class ChangeParts implements AutoCloseable {
 
     @Override
     public void close() {
-        try (affected) {
+        try (affected; Enforcer _ = enforcer) {
             results.forEach(StatementRows::close);
             touched.forEach(RowSet::close);
             if (main != null) {

@@ -30,14 +30,36 @@ public final class IndexBuilder {
      */
     public static void build(Execution execution, NamespaceTxn txn, TableDefinition table,
             TableDefinition.Index index) {
+        TableLayout layout = new TableLayout(table);
+        fill(execution, txn.tables(execution.mount()), table, index, table.spaceOf(index),
+                (row, key) -> layout.entry(index, row, key));
+    }
+
+    /** Fills the empty key space of the guards of a unique index. The table may belong to another user. */
+    public static void buildGuards(Execution execution, NamespaceTxn txn, TableDefinition table,
+            TableDefinition.Index index) {
+        TableLayout layout = new TableLayout(table);
+        byte[] guard = TableWriter.guardValue();
+        fill(execution, txn.tables(execution.mount()).forConstraints(), table, index, table.guardSpaceOf(index.id()),
+                (row, _) -> {
+                    byte[] key = layout.guardKey(index, row);
+                    return key == null ? null : new TableLayout.Entry(key, guard, true);
+                });
+    }
+
+    private interface Encoder {
+        /** Returns the entry of a row, or null if it has none. */
+        TableLayout.@Nullable Entry entryOf(Object[] row, byte[] rowKey);
+    }
+
+    private static void fill(Execution execution, TableWriter storage, TableDefinition table,
+            TableDefinition.Index index, long space, Encoder encoder) {
         TableDefinition.Stored place = Objects.requireNonNull(table.stored());
-        TableWriter storage = txn.tables(place.mount());
-        long space = table.spaceOf(index);
         BitSet columns = new BitSet();
         index.columns().forEach(columns::set);
         RowCodec codec = new RowCodec(table, columns, 0);
         ExternalSort sort = new ExternalSort(
-                x -> entries(x, storage.scan(place.table(), place.storage(), null, null, false), codec, table, index),
+                x -> entries(x, storage.scan(place.table(), place.storage(), null, null, false), codec, encoder),
                 (a, b) -> Arrays.compareUnsigned((byte[]) a[0], (byte[]) b[0]));
         List<TableWriter.Write> writes = new ArrayList<>();
         byte[] previous = null;
@@ -63,21 +85,21 @@ public final class IndexBuilder {
     }
 
     /** Returns the key and the value of each row's entry. */
-    private static Cursor entries(Execution x, TableReader.Cursor rows, RowCodec codec, TableDefinition table,
-            TableDefinition.Index index) {
-        TableLayout layout = new TableLayout(table);
+    private static Cursor entries(Execution x, TableReader.Cursor rows, RowCodec codec, Encoder encoder) {
         return new Cursor() {
             private boolean ended;
 
             @Override
             public Object @Nullable [] next() {
-                x.tick();
-                ended = ended || !rows.next();
-                if (ended) {
-                    return null;
+                while (!ended && rows.next()) {
+                    x.tick();
+                    TableLayout.Entry entry = encoder.entryOf(codec.read(rows.value()), rows.key());
+                    if (entry != null) {
+                        return new Object[]{entry.key(), entry.value()};
+                    }
                 }
-                TableLayout.Entry entry = layout.entry(index, codec.read(rows.value()), rows.key());
-                return new Object[]{entry.key(), entry.value()};
+                ended = true;
+                return null;
             }
 
             @Override

@@ -4,6 +4,8 @@ import static io.nokv.sql.engine.TableDraft.lower;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.ForeignKey;
+import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -11,6 +13,7 @@ import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.relation.StatementRelations;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -31,9 +34,16 @@ final class ConstraintsDraft {
 
     private record Condition(String name, String expression, List<String> columns, boolean isNew) {}
 
+    /** A foreign key. Its name and columns replace those of {@code key}. */
+    private record Reference(String name, List<String> columns, ForeignKey key) {}
+
     private final Predicate<String> isFree;
     private final List<Key> keys = new ArrayList<>();
     private final List<Condition> conditions = new ArrayList<>();
+    private final List<Reference> references = new ArrayList<>();
+    private List<References.Incoming> incoming = List.of();
+    /** The IDs of the indexes that were dropped with CASCADE. */
+    private final Set<Integer> cascaded = new HashSet<>();
 
     /** @param isFree tests whether no relation has a name */
     ConstraintsDraft(Predicate<String> isFree) {
@@ -41,6 +51,9 @@ final class ConstraintsDraft {
     }
 
     void addAll(TableDefinition table) {
+        table.references().outgoing()
+                .forEach(key -> references.add(new Reference(key.name(), names(table, key.columns()), key)));
+        incoming = table.references().incoming();
         table.indexes().forEach(index -> keys.add(new Key(index.id(), index.name(), names(table, index.columns()),
                 names(table, index.descending()), index.unique(), index.primary(), index.constraint())));
         table.checks().forEach(check -> conditions
@@ -70,7 +83,7 @@ final class ConstraintsDraft {
      * Adds a constraint or an index.
      *
      * @param columns those of the table
-     * @param id the ID for an index
+     * @param id the ID for an index or a foreign key
      * @param spelling converts a name to its stored form
      */
     void add(RelationStatement.Constraint constraint, String table, List<String> columns, int id,
@@ -78,14 +91,19 @@ final class ConstraintsDraft {
         switch (constraint) {
             case RelationStatement.IndexSpec index -> {
                 List<String> key = index.columns().stream().map(TableDraft::lower).distinct().toList();
-                for (String column : key) {
-                    if (!columns.contains(column)) {
-                        throw SqlState.UNDEFINED_COLUMN
-                                .failure("column \"" + column + "\" does not exist in table " + table);
-                    }
-                }
+                requireColumns(key, columns, table);
                 keys.add(new Key(id, spelling.apply(nameOf(index, table)), key, index.descending(), index.unique(),
                         index.primary(), index.constraint()));
+            }
+            case RelationStatement.ForeignKeySpec spec -> {
+                List<String> key = spec.columns().stream().map(TableDraft::lower).toList();
+                requireColumns(key, columns, table);
+                String name = spec.name() != null
+                        ? requireNewConstraint(spec.name(), table)
+                        : generatedName(table + "_" + String.join("_", spec.columns()), "_fkey",
+                                each -> !hasConstraint(each));
+                references.add(new Reference(name, key, new ForeignKey(id, name, List.of(), spec.parent().name(),
+                        spec.parentColumns(), 0, spec.rules())));
             }
             case RelationStatement.CheckSpec check -> {
                 StatementRelations.requireSelfContained(check.expression(), "a CHECK constraint");
@@ -97,6 +115,14 @@ final class ConstraintsDraft {
                                 each -> !hasConstraint(each));
                 conditions.add(new Condition(spelling.apply(name),
                         ExpressionText.withColumns(check.expression(), column -> column), used, true));
+            }
+        }
+    }
+
+    private static void requireColumns(List<String> key, List<String> columns, String table) {
+        for (String column : key) {
+            if (!columns.contains(column)) {
+                throw SqlState.UNDEFINED_COLUMN.failure("column \"" + column + "\" does not exist in table " + table);
             }
         }
     }
@@ -146,7 +172,8 @@ final class ConstraintsDraft {
 
     private boolean hasConstraint(String name) {
         return keys.stream().anyMatch(key -> key.constraint && key.name.equalsIgnoreCase(name))
-                || conditions.stream().anyMatch(condition -> condition.name.equalsIgnoreCase(name));
+                || conditions.stream().anyMatch(condition -> condition.name.equalsIgnoreCase(name))
+                || references.stream().anyMatch(reference -> reference.name.equalsIgnoreCase(name));
     }
 
     /** Returns whether the draft has added this CHECK constraint. */
@@ -159,11 +186,23 @@ final class ConstraintsDraft {
         return keys.stream().filter(Key::primary).flatMap(key -> key.columns.stream()).toList();
     }
 
-    void drop(String name, boolean ifExists, String table) {
+    private void dropKeys(Predicate<Key> which, boolean cascades) {
+        if (cascades) {
+            keys.stream().filter(which).forEach(key -> cascaded.add(key.id));
+        }
+        keys.removeIf(which);
+    }
+
+    Set<Integer> cascaded() {
+        return cascaded;
+    }
+
+    void drop(String name, boolean ifExists, boolean cascades, String table) {
         if (!ifExists) {
             requireConstraint(name, table);
         }
-        keys.removeIf(key -> key.constraint && key.name.equalsIgnoreCase(name));
+        dropKeys(key -> key.constraint && key.name.equalsIgnoreCase(name), cascades);
+        references.removeIf(reference -> reference.name.equalsIgnoreCase(name));
         conditions.removeIf(condition -> condition.name.equalsIgnoreCase(name));
     }
 
@@ -175,7 +214,7 @@ final class ConstraintsDraft {
     }
 
     /** @param alsoUnique whether the index of a UNIQUE constraint may be dropped, which temporary tables allow */
-    void dropIndex(String name, boolean alsoUnique) {
+    void dropIndex(String name, boolean alsoUnique, boolean cascades) {
         for (Key key : keys) {
             if (key.name.equalsIgnoreCase(name) && (key.primary || (key.constraint && !alsoUnique))) {
                 throw SqlState.DEPENDENT_OBJECTS
@@ -184,7 +223,7 @@ final class ConstraintsDraft {
                         .withHint("use ALTER TABLE ... DROP CONSTRAINT");
             }
         }
-        keys.removeIf(key -> key.name.equalsIgnoreCase(name));
+        dropKeys(key -> key.name.equalsIgnoreCase(name), cascades);
     }
 
     void rename(String name, String renamed, String table) {
@@ -195,20 +234,24 @@ final class ConstraintsDraft {
         }
         keys.replaceAll(
                 key -> key.constraint && key.name.equalsIgnoreCase(name) ? key.with(renamed, each -> each) : key);
+        references.replaceAll(
+                each -> each.name.equalsIgnoreCase(name) ? new Reference(renamed, each.columns, each.key) : each);
         conditions.replaceAll(each -> each.name.equalsIgnoreCase(name)
                 ? new Condition(renamed, each.expression, each.columns, each.isNew)
                 : each);
     }
 
     /** Drops the indexes and constraints that use a column. */
-    void dropColumn(String column) {
-        keys.removeIf(key -> key.columns.contains(column));
+    void dropColumn(String column, boolean cascades) {
+        dropKeys(key -> key.columns.contains(column), cascades);
+        references.removeIf(reference -> reference.columns.contains(column));
         conditions.removeIf(condition -> condition.columns.contains(column));
     }
 
     void renameColumn(String column, String label) {
         UnaryOperator<String> rename = each -> each.equals(column) ? lower(label) : each;
         keys.replaceAll(key -> key.with(key.name, rename));
+        references.replaceAll(each -> new Reference(each.name, each.columns.stream().map(rename).toList(), each.key));
         conditions.replaceAll(each -> new Condition(each.name,
                 ExpressionText.withColumns(each.expression, name -> lower(name).equals(column) ? label : name),
                 each.columns.stream().map(rename).toList(), each.isNew));
@@ -233,6 +276,12 @@ final class ConstraintsDraft {
                 .map(each -> new TableDefinition.Check(each.name,
                         ExpressionText.withConstants(each.expression, each.columns), positions(each.columns, columns)))
                 .toList();
+    }
+
+    /** Returns the foreign keys before {@link ForeignKeyChanges} has resolved the new ones. */
+    References references(List<String> columns) {
+        return new References(references.stream()
+                .map(each -> each.key.withChild(each.name, positions(each.columns, columns))).toList(), incoming);
     }
 
     private static List<Integer> positions(List<String> some, List<String> columns) {

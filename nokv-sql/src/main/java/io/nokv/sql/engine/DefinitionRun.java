@@ -14,11 +14,13 @@ import io.nokv.sql.change.IndexBuilder;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.foreignkey.LinkedTables;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.plan.PlannedStatement;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -78,12 +80,17 @@ final class DefinitionRun {
      */
     SqlResult atomically(LongSupplier steps) {
         if (transaction.inBlock()) {
-            return new UpdateResult(withRestarts(steps));
+            return new UpdateResult(withRestarts(steps,
+                    !context.keepsSnapshot() || transaction.ifBegun() == null || !transaction.hasRunStatement()));
         }
         for (int attempt = 1;; attempt++) {
             transaction.beginBlock();
             try {
-                long count = withRestarts(steps);
+                long count = withRestarts(() -> {
+                    long changed = steps.getAsLong();
+                    checkPending(true);
+                    return changed;
+                }, true);
                 if (transaction.isDirty()) {
                     withExecution(execution -> txn().prepare(execution.cancellation()::tickOfWait));
                 }
@@ -102,9 +109,26 @@ final class DefinitionRun {
         }
     }
 
+    /** Runs steps that call {@link #checkPending} in the open transaction. They start again at a later version only at READ COMMITTED. */
+    void checking(Runnable steps) {
+        withRestarts(() -> {
+            steps.run();
+            return 0;
+        }, context.isReadCommitted());
+    }
+
+    /** Runs the pending checks of the foreign keys that are not deferred now, or of all. */
+    void checkPending(boolean all) {
+        if (!transaction.pendingChecks.isEmpty()) {
+            withLocks((execution, attempt) -> {
+                attempt.attachTo(execution);
+                transaction.pendingChecks.check(new LinkedTables(execution, txn()), all);
+            });
+        }
+    }
+
     /** The steps start again at the latest version if a table has changed before it was locked. They keep the lock, so it cannot change again. */
-    private long withRestarts(LongSupplier steps) {
-        boolean isFirst = transaction.ifBegun() == null;
+    private long withRestarts(LongSupplier steps, boolean mayAdvance) {
         NamespaceTxn txn = transaction.join(false);
         context.active.detachResults();
         int mark = transaction.savepoint();
@@ -117,7 +141,7 @@ final class DefinitionRun {
                     context.advanceAfter(attempt);
                     return count;
                 } catch (SqlFailure e) {
-                    if (attempt.restart() == StatementLocks.Restart.NONE || (context.keepsSnapshot() && !isFirst)) {
+                    if (attempt.restart() == StatementLocks.Restart.NONE || !mayAdvance) {
                         throw e;
                     }
                 }
@@ -144,19 +168,23 @@ final class DefinitionRun {
         return txn().tables(mount);
     }
 
-    /** Waits for the transactions that have written to a table, and keeps later ones waiting until this one ends. */
+    /** Waits for the transactions that have written to a table, and keeps later ones waiting until this one ends. The caller checks the privileges. */
     void lock(StoredTable table) {
-        StatementLocks attempt = Objects.requireNonNull(locks);
+        withLocks((execution, attempt) -> attempt.lockTable(execution,
+                txn().tables(context.options().mount()).forConstraints(), table,
+                RowLockRequest.Mode.EXCLUSIVE, RowLockRequest.Policy.WAIT));
+    }
+
+    void withLocks(BiConsumer<Execution, StatementLocks> work) {
         txn().lockAs(context.lockId);
-        withExecution(execution -> attempt.lockTable(execution, txn().tables(context.options().mount()), table,
-                RowLockRequest.Mode.EXCLUSIVE));
+        withExecution(execution -> work.accept(execution, Objects.requireNonNull(locks)));
     }
 
     void buildIndex(TableDefinition table, TableDefinition.Index index) {
         withExecution(execution -> IndexBuilder.build(execution, txn(), table, index));
     }
 
-    private void withExecution(Consumer<Execution> work) {
+    void withExecution(Consumer<Execution> work) {
         Execution execution = context.start(statementId, millisLeft(), txn());
         try {
             work.accept(execution);
@@ -179,7 +207,7 @@ final class DefinitionRun {
         for (TableDefinition.Check check : checks) {
             if (hasRow(rows, "NOT (" + check.expression() + "\n)")) {
                 throw SqlState.CHECK_VIOLATION.failure("check constraint \"" + check.name() + "\" of relation \""
-                        + table.label() + "\" is violated by some row");
+                        + table.label() + "\" is violated by some row").ofConstraint(table.label(), check.name());
             }
         }
     }

@@ -57,12 +57,15 @@ final class Definitions {
             case RelationStatement.CreateIndex index when isPermanent(index.table()) ->
                 ofTables("create an index", tables -> tables.create(index));
             case RelationStatement.DropTables drop ->
-                ofBothKinds(drop.names(), names -> new RelationStatement.DropTables(names, drop.ifExists()),
-                        "drop a table", names -> tables -> tables.drop(names, drop.ifExists()));
+                ofBothKinds(drop.names(),
+                        names -> new RelationStatement.DropTables(names, drop.ifExists(), drop.cascades()),
+                        "drop a table", names -> tables -> tables.drop(names, drop.ifExists(), drop.cascades()));
             case RelationStatement.Truncate truncate ->
                 ofBothKinds(truncate.names(),
-                        names -> new RelationStatement.Truncate(names, truncate.restartsIdentity()),
-                        "truncate a table", names -> tables -> tables.truncate(names, truncate.restartsIdentity()));
+                        names -> new RelationStatement.Truncate(names, truncate.restartsIdentity(),
+                                truncate.cascades()),
+                        "truncate a table",
+                        names -> tables -> tables.truncate(names, truncate.restartsIdentity(), truncate.cascades()));
             case RelationStatement.GrantCreate grant -> ofGrants(grants -> grants.apply(grant));
             case RelationStatement.Grant grant when grant.names().isEmpty()
                     || grant.names().stream().anyMatch(this::isPermanent) ->

@@ -4,12 +4,15 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.catalog.ForeignKey;
 import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
+import java.sql.DatabaseMetaData;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,12 +27,16 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
     SqlCatalog extend(SqlCatalog builtIn, Supplier<List<TableDefinition>> permanent) {
         TempDefinitions own = temporary.current().definitions();
         List<SqlCatalog.Table> tables = new ArrayList<>();
-        own.tables().values().forEach(table -> tables.add(shown(table)));
+        own.tables().values().forEach(table -> tables.add(shown(table, Map.of())));
         own.views().values().forEach(view -> tables.add(view.shown()));
         try {
             Stream.concat(builtIn.tablesIn(builtIn.schema()).stream(), views.all().stream().map(ViewDefinition::shown))
                     .filter(table -> !own.has(table.name())).forEach(tables::add);
-            permanent.get().stream().filter(table -> !own.has(table.name())).map(SessionCatalog::shown)
+            List<TableDefinition> stored = permanent.get();
+            Map<References.Incoming, String> keys = new HashMap<>();
+            stored.forEach(parent -> parent.references().incoming()
+                    .forEach(incoming -> keys.put(incoming, parent.index(incoming.index()).name())));
+            stored.stream().filter(table -> !own.has(table.name())).map(table -> shown(table, keys))
                     .forEach(tables::add);
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
@@ -39,7 +46,8 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
                 : new SqlCatalog(builtIn.schema(), builtIn.twins(), tables, builtIn.functions());
     }
 
-    private static SqlCatalog.Table shown(TableDefinition table) {
+    /** @param keys the name of the key that each foreign key refers to */
+    private static SqlCatalog.Table shown(TableDefinition table, Map<References.Incoming, String> keys) {
         List<Column> columns = new ArrayList<>();
         Map<String, String> defaults = new HashMap<>();
         Set<String> numbered = new HashSet<>();
@@ -65,7 +73,31 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
         return new SqlCatalog.Table(table.label(), table.isTemporary() ? SqlCatalog.TEMPORARY_TABLE : "TABLE",
                 table.comment(), columns,
                 key == null ? List.of() : key.columns().stream().map(column -> columns.get(column).label()).toList(),
-                new SqlCatalog.Definition(key == null ? "" : key.name(), defaults, numbered, indexes));
+                new SqlCatalog.Definition(key == null ? "" : key.name(), defaults, numbered, indexes,
+                        table.references().outgoing().stream().map(each -> reference(table, each, keys)).toList()));
+    }
+
+    private static SqlCatalog.Reference reference(TableDefinition table, ForeignKey key,
+            Map<References.Incoming, String> keys) {
+        ForeignKey.Rules rules = key.rules();
+        return new SqlCatalog.Reference(key.name(),
+                key.columns().stream().map(column -> table.fields().get(column).label()).toList(), key.parent(),
+                key.parentColumns(),
+                keys.get(References.Incoming.of(table.name(), key)), rule(rules.onUpdate()), rule(rules.onDelete()),
+                rules.initiallyDeferred()
+                        ? DatabaseMetaData.importedKeyInitiallyDeferred
+                        : rules.deferrable()
+                                ? DatabaseMetaData.importedKeyInitiallyImmediate
+                                : DatabaseMetaData.importedKeyNotDeferrable);
+    }
+
+    private static int rule(ForeignKey.Action action) {
+        return switch (action) {
+            case NO_ACTION -> DatabaseMetaData.importedKeyNoAction;
+            case RESTRICT -> DatabaseMetaData.importedKeyRestrict;
+            case CASCADE -> DatabaseMetaData.importedKeyCascade;
+            case SET_NULL -> DatabaseMetaData.importedKeySetNull;
+        };
     }
 
     /** Returns the indexes of the built-in tables. */

@@ -45,8 +45,10 @@ final class SessionChanges {
     private final TempTables temporary;
     private final Ports ports;
     private final LockingAttempts attempts;
+    private final SessionConstraints constraints;
 
-    SessionChanges(SessionContext context) {
+    SessionChanges(SessionContext context, SessionPlans plans) {
+        this.constraints = new SessionConstraints(context, plans);
         this.context = context;
         this.transaction = context.transaction;
         this.temporary = context.temporary;
@@ -264,7 +266,9 @@ final class SessionChanges {
     /** Inserts the rows of a query into a permanent table, and returns their number. After a failure the caller rolls the transaction back. */
     long fill(Run run, NamespaceTxn txn, TableDefinition table, boolean withData) {
         return returning(run, txn, false, execution -> {
-            try (ChangeParts running = new ChangeParts(execution, temporary.current(), ports.clock())) {
+            try (ChangeParts running = new ChangeParts(execution, temporary.current(), ports.clock(),
+                    constraints::enforcer)) {
+                running.skipForeignKeysOf(table);
                 temporary.set(running.run(filling(run, table, withData)));
                 return running.takeResult();
             }
@@ -312,7 +316,7 @@ final class SessionChanges {
         AtomicReference<TempSchema> written = new AtomicReference<>();
         BiFunction<Run, NamespaceView, SqlResult> statement = (attempt, view) -> returning(attempt, view, returnsRows,
                 execution -> {
-                    try (ChangeParts running = new ChangeParts(execution, base, ports.clock())) {
+                    try (ChangeParts running = new ChangeParts(execution, base, ports.clock(), constraints::enforcer)) {
                         written.set(running.run(parts));
                         if (commits) {
                             ((NamespaceTxn) view).prepare(execution.cancellation()::tickOfWait);

@@ -214,7 +214,7 @@ final class SessionContext {
      */
     void beginStatement(boolean continuesBatch) {
         advisoryLocks.beginStatement();
-        transaction.reads.beginStatement();
+        transaction.beginStatement();
         advanceForStatement(continuesBatch);
     }
 

@@ -19,6 +19,7 @@ import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.api.TableLock;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.IndexChanges;
@@ -42,6 +43,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,9 +85,9 @@ final class SessionExecutor implements SqlExecutor {
         this.context = new SessionContext(engine, options, namespace, administers);
         this.active = context.active;
         this.transaction = context.transaction;
-        this.changes = new SessionChanges(context);
         this.views = new StoredViewDefinitions(namespace, options.mount());
         this.plans = new SessionPlans(context);
+        this.changes = new SessionChanges(context, plans);
         this.tempCommands = new TempCommands(context.temporary, plans);
     }
 
@@ -178,8 +180,15 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
-    public void continueBatch() {
-        continuesBatch = true;
+    public long[] copy(PreparedSql insert, List<List<Object>> rows, boolean continues, long statementId,
+            long timeoutMillis) {
+        continuesBatch = continues;
+        transaction.pendingChecks.setCopying(true);
+        try {
+            return executeBatch(insert, rows, statementId, timeoutMillis);
+        } finally {
+            transaction.pendingChecks.setCopying(false);
+        }
     }
 
     /**
@@ -334,6 +343,31 @@ final class SessionExecutor implements SqlExecutor {
     @Override
     public void begin() {
         transaction.beginBlock();
+    }
+
+    @Override
+    public void lockTables(List<TableLock> tables, long statementId, long timeoutMillis) {
+        command(statementId, timeoutMillis, run -> new TableLocking(context, plans, run).lock(tables));
+    }
+
+    @Override
+    public void setConstraints(List<String> names, boolean deferred, long statementId, long timeoutMillis) {
+        command(statementId, timeoutMillis,
+                run -> new SessionConstraints(context, plans).setMode(names, deferred, run));
+    }
+
+    @Override
+    public void checkConstraints(boolean all, long statementId, long timeoutMillis) {
+        if (!transaction.pendingChecks.isEmpty()) {
+            command(statementId, timeoutMillis, run -> {
+                context.advanceForStatement(false);
+                run.checking(() -> run.checkPending(all));
+            });
+        }
+    }
+
+    private void command(long statementId, long timeoutMillis, Consumer<DefinitionRun> work) {
+        translated(() -> work.accept(new DefinitionRun(context, plans, statementId, timeoutMillis)));
     }
 
     @Override

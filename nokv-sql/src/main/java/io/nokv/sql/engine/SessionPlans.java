@@ -119,6 +119,26 @@ final class SessionPlans {
         return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound);
     }
 
+    /** Plans a statement over one permanent table, which the user need not be able to see. */
+    Prepared prepareOver(String sql, TableDefinition table) {
+        return plan(sql, List.of(), context.dialect(), TempDefinitions.NONE, new StoredRelations() {
+            @Override
+            public String mount() {
+                return unbound.mount();
+            }
+
+            @Override
+            public @Nullable ViewDefinition view(String name) {
+                return null;
+            }
+
+            @Override
+            public TableDefinition.@Nullable Stored table(TableUses.Reference reference) {
+                return reference.name().equals(table.name()) ? table.stored() : unbound.table(reference);
+            }
+        });
+    }
+
     /** Plans a statement over a table that does not exist yet, to find its errors. */
     void validate(String sql, TableDefinition table) {
         try {

@@ -1,16 +1,19 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.error.Invariant;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.foreignkey.PendingChecks;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The uncommitted work of one session: its temporary tables, and the transaction of the namespace, which begins when it is first needed. */
 final class SessionTransaction {
     final TableReads reads = new TableReads();
+    final PendingChecks pendingChecks = new PendingChecks();
     private final LocalNamespace namespace;
     private final TempTables temporary;
     private final ActiveStatements active;
@@ -22,6 +25,7 @@ final class SessionTransaction {
     private boolean hadLockingClause;
     private boolean mayAdvance;
     private boolean joinedFirst;
+    private boolean hasRunStatement;
     /** The number of rows that plain changes have locked exclusively. */
     private int lockedForWrite;
 
@@ -133,6 +137,16 @@ final class SessionTransaction {
         dirty |= count != 0;
     }
 
+    void beginStatement() {
+        reads.beginStatement();
+        hasRunStatement = block;
+    }
+
+    /** Returns whether the client may have seen the transaction's version. LOCK TABLE and SET CONSTRAINTS do not reveal it. */
+    boolean hasRunStatement() {
+        return hasRunStatement;
+    }
+
     void beginBlock() {
         block = true;
     }
@@ -144,6 +158,7 @@ final class SessionTransaction {
                 active.detachResults();
                 txn = null;
                 if (commit && dirty) {
+                    Invariant.check(pendingChecks.isEmpty(), "deferred constraints are checked before the commit");
                     ending.commit();
                 }
             }
@@ -152,6 +167,8 @@ final class SessionTransaction {
             }
         } finally {
             temporary.rollback();
+            pendingChecks.clear();
+            hasRunStatement = false;
             block = false;
             dirty = false;
             txn = null;
@@ -164,6 +181,7 @@ final class SessionTransaction {
     int savepoint() {
         int mark = begin().mark();
         temporary.savepoint(mark);
+        pendingChecks.savepoint(mark);
         return mark;
     }
 
@@ -171,12 +189,14 @@ final class SessionTransaction {
         active.detachResults();
         begin().rollbackTo(savepoint);
         temporary.rollbackTo(savepoint);
+        pendingChecks.rollbackTo(savepoint);
     }
 
     /** Forgets a savepoint that the session's client does not know. */
     void release(int savepoint) {
         begin().release(savepoint);
         temporary.release(savepoint);
+        pendingChecks.release(savepoint);
     }
 
     /** Returns whether changes are rejected, for any reason. */
@@ -204,6 +224,7 @@ final class SessionTransaction {
     }
 
     void close() {
+        pendingChecks.clear();
         if (txn != null) {
             txn.close();
             txn = null;

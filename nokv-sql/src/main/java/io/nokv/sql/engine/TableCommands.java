@@ -5,20 +5,24 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.foreignkey.LinkedTables;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The statements that define permanent tables and their indexes. Each method runs inside {@link DefinitionRun#atomically}. */
@@ -78,8 +82,15 @@ final class TableCommands {
     }
 
     private TableDefinition create(TableDefinition table) {
-        TableWriter writer = run.writer(mount);
-        return defined(writer.create(stored(table, null, false, Set.of())));
+        ForeignKeyChanges keys = new ForeignKeyChanges(run, mount);
+        TableDefinition created = defined(
+                run.writer(mount).create(stored(keys.redefine(null, table, Set.of(), false), null, false, Set.of())));
+        keys.finish(this::withRowsOf);
+        return created;
+    }
+
+    private StoredTable withRowsOf(TableDefinition table, TableDefinition old) {
+        return stored(table, old, true, Set.of());
     }
 
     private TableDefinition defined(StoredTable table) {
@@ -95,9 +106,9 @@ final class TableCommands {
      */
     private StoredTable stored(TableDefinition table, @Nullable TableDefinition old, boolean keepsRows,
             Set<Integer> restarted) {
-        if (table.secondaryIndexes().size() >= StoredTable.MAX_SPACES) {
+        if (table.spaceCount() > StoredTable.MAX_SPACES) {
             throw SqlState.LIMIT_EXCEEDED.failure("a table can have at most " + (StoredTable.MAX_SPACES - 1)
-                    + " indexes beside its primary key; drop one of them");
+                    + " indexes beside its primary key, and each referenced key counts as one more; drop one of them");
         }
         TableWriter writer = run.writer(mount);
         TableDefinition.Stored before = old == null ? null : old.stored();
@@ -114,12 +125,21 @@ final class TableCommands {
         long id = before == null ? writer.newId() : before.id();
         List<Long> spaces = new ArrayList<>(List.of(before != null && keepsRows ? before.storage() : writer.newId()));
         table.secondaryIndexes().forEach(index -> spaces.add(kept.computeIfAbsent(index.id(), _ -> writer.newId())));
+        for (int index : table.references().guarded()) {
+            spaces.add(old != null && keepsRows && old.references().guarded().contains(index)
+                    ? old.guardSpaceOf(index)
+                    : writer.newId());
+        }
         List<Long> counters = new ArrayList<>(List.of(before == null ? writer.newId() : before.keyCounter()));
         table.fields().stream().filter(field -> field.sequence() != null)
                 .forEach(field -> counters.add(kept.computeIfAbsent(field.id(), _ -> writer.newId())));
+        byte[] definition = DefinitionCodec.encode(table);
+        if (DefinitionCodec.needsFormat6(definition)) {
+            writer.requireFormat(6, "the definition of table " + table.name());
+        }
         // The storage sets the version, the owner and the grants.
         return new StoredTable(id, table.name(), 0, Principals.NO_ID, List.of(), spaces, counters, table.otherNames(),
-                DefinitionCodec.encode(table));
+                definition);
     }
 
     /** Returns a table with an exclusive lock, or null if it does not exist and that is no error. */
@@ -167,12 +187,49 @@ final class TableCommands {
                 || (action instanceof Alteration.SetType set && set.using() != null);
     }
 
-    void drop(List<RelationStatement.Name> names, boolean ifExists) {
-        lockedToDiscard(names, ifExists, StoredTable.OWN).forEach(table -> run.writer(mount).drop(storage(table)));
+    void drop(List<RelationStatement.Name> names, boolean ifExists, boolean cascades) {
+        List<String> dropped = lockedToDiscard(names, ifExists, StoredTable.OWN).stream().map(TableDefinition::name)
+                .toList();
+        for (String name : dropped) {
+            // An earlier table of the list may have taken a foreign key from this one.
+            StoredTable table = Objects.requireNonNull(run.txn().tables(mount).find(name));
+            ForeignKeyChanges keys = new ForeignKeyChanges(run, mount);
+            keys.drop(defined(table), child -> cascades || dropped.contains(child));
+            run.writer(mount).drop(table);
+            keys.finish(this::withRowsOf);
+        }
     }
 
-    void truncate(List<RelationStatement.Name> names, boolean restartsIdentity) {
-        for (TableDefinition old : lockedToDiscard(names, false, StoredTable.TRUNCATE)) {
+    /** Returns some locked tables with all tables that refer to them. Without CASCADE, there must be no others. */
+    private List<TableDefinition> withChildren(List<TableDefinition> named, boolean cascades) {
+        List<TableDefinition> all = new ArrayList<>(named);
+        Set<String> names = named.stream().map(TableDefinition::name).collect(Collectors.toCollection(HashSet::new));
+        for (int i = 0; i < all.size(); i++) {
+            TableDefinition parent = all.get(i);
+            for (References.Incoming incoming : parent.references().incoming()) {
+                if (!names.add(incoming.child())) {
+                    continue;
+                }
+                if (!cascades) {
+                    throw SqlState.NOT_SUPPORTED
+                            .failure("cannot truncate table \"" + parent.label()
+                                    + "\", because a foreign key of table \"" + incoming.child() + "\" refers to it")
+                            .withHint("truncate both tables in one statement, or add CASCADE");
+                }
+                StoredTable child = run.txn().tables(mount).forConstraints().find(incoming.child());
+                if (child == null || defined(child).references().outgoing().stream()
+                        .noneMatch(key -> key.parentName().equals(parent.name()))) {
+                    throw LinkedTables.unrestored(parent, incoming.child());
+                }
+                all.add(locked(child, StoredTable.TRUNCATE));
+                requireRowsSeen(all.getLast());
+            }
+        }
+        return all;
+    }
+
+    void truncate(List<RelationStatement.Name> names, boolean restartsIdentity, boolean cascades) {
+        for (TableDefinition old : withChildren(lockedToDiscard(names, false, StoredTable.TRUNCATE), cascades)) {
             TableDraft draft = TableDraft.of(old, plans, this::isTaken);
             if (restartsIdentity) {
                 draft.restartAll();
@@ -220,7 +277,7 @@ final class TableCommands {
             TableDefinition table = StoredTables.findByOtherName(run.txn(), mount, name);
             if (table != null && table.indexes().stream().anyMatch(index -> index.name().equalsIgnoreCase(name))) {
                 TableDraft draft = TableDraft.of(locked(storage(table), StoredTable.OWN), plans, this::isTaken);
-                draft.dropIndex(name);
+                draft.dropIndex(name, statement.cascades());
                 redefine(table, draft);
             } else if (IndexDefinition.of(run.txn(), mount).stream()
                     .anyMatch(index -> index.name().equalsIgnoreCase(name))) {
@@ -237,9 +294,12 @@ final class TableCommands {
     /** Stores a draft, and brings the rows and indexes into line with it. */
     private TableDefinition redefine(TableDefinition old, TableDraft draft) {
         boolean keepsValues = draft.keepsRows(this::constant);
-        TableDefinition wanted = draft.table();
+        TableDefinition drafted = draft.table();
+        boolean rewrites = !keepsValues || keyId(old) != keyId(drafted);
+        ForeignKeyChanges keys = new ForeignKeyChanges(run, mount);
+        TableDefinition wanted = keys.redefine(old, drafted, draft.cascaded(), rewrites);
         List<TableDefinition.Check> checks = draft.unverifiedChecks(wanted);
-        if (!keepsValues || keyId(old) != keyId(wanted)) {
+        if (rewrites) {
             // The query is planned first, so that it reads the old key space.
             Prepared rows = plans.prepare(draft.rowsOf(old), List.of());
             if (!rows.parameters().isEmpty()) {
@@ -249,6 +309,7 @@ final class TableCommands {
             TableDefinition table = defined(run.writer(mount).alter(stored(wanted, old, false, draft.restarted())));
             changes.fill(run.of(rows.plan(), new Object[0]), run.txn(), table, true);
             run.verifyChecks(table, checks, TableDraft.qualified(table));
+            keys.finish(this::withRowsOf);
             return table;
         }
         // The planner would trust the new definition, so the rows are checked under the old one.
@@ -258,6 +319,8 @@ final class TableCommands {
         TableDefinition table = defined(run.writer(mount).alter(stored(wanted, old, true, draft.restarted())));
         table.secondaryIndexes().stream().filter(index -> index.id() >= old.nextId())
                 .forEach(index -> run.buildIndex(table, index));
+        keys.buildGuards(old, table);
+        keys.finish(this::withRowsOf);
         return table;
     }
 

@@ -300,10 +300,11 @@ final class TableDraft {
             case Alteration.DropColumn drop -> {
                 if (!drop.ifExists() || find(drop.column()) != null) {
                     fields.remove(require(drop.column()));
-                    constraints.dropColumn(lower(drop.column()));
+                    constraints.dropColumn(lower(drop.column()), drop.cascades());
                 }
             }
-            case Alteration.DropConstraint drop -> constraints.drop(drop.name(), drop.ifExists(), label);
+            case Alteration.DropConstraint drop ->
+                constraints.drop(drop.name(), drop.ifExists(), drop.cascades(), label);
             case Alteration.RenameColumn(String old, String renamed) -> renameColumn(require(old), spelling(renamed));
             case Alteration.RenameConstraint(String old, String renamed) ->
                 constraints.rename(old, spelling(renamed), label);
@@ -337,8 +338,13 @@ final class TableDraft {
         }
     }
 
-    void dropIndex(String name) {
-        constraints.dropIndex(name, temporary);
+    void dropIndex(String name, boolean cascades) {
+        constraints.dropIndex(name, temporary, cascades);
+    }
+
+    /** Returns the IDs of the indexes that were dropped with CASCADE. */
+    Set<Integer> cascaded() {
+        return constraints.cascaded();
     }
 
     private void renameColumn(Field field, String renamed) {
@@ -491,6 +497,9 @@ final class TableDraft {
         requireDistinct(fields.stream().map(field -> field.label).toList());
         List<String> names = fields.stream().map(field -> field.column.name()).toList();
         for (RelationStatement.Constraint constraint : added) {
+            if (constraint instanceof RelationStatement.ForeignKeySpec key) {
+                ForeignKeyResolver.requirePermanent(key.parent(), lower(label), temporary, plans);
+            }
             constraints.add(constraint, label, names, nextId++, this::spelling);
         }
         added.clear();
@@ -501,7 +510,8 @@ final class TableDraft {
                         convertsRows ? null : field.missing, field.identity,
                         field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name())))
                         .toList(),
-                constraints.indexes(columns), constraints.checks(names), onCommit, nextId, null);
+                constraints.indexes(columns), constraints.checks(names), onCommit, nextId,
+                constraints.references(names), null);
         String alone = qualified(table);
         unverifiedChecks(table).forEach(
                 check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table));

@@ -1,7 +1,9 @@
 package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableReader;
@@ -29,7 +31,22 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         // Only an owner may learn which users exist.
         tables.forEach(table -> reader.require(table, StoredTable.OWN));
         for (StoredTable table : tables) {
-            change(mount, table, grantees(statement.users()), statement.privileges(), statement.grant());
+            change(mount, table, grantees(statement.users()), storable(statement, mount), statement.grant());
+        }
+    }
+
+    /** Returns the privileges of a statement. A node of release 0.5.0 could not revoke REFERENCES, so ALL omits it during an upgrade. */
+    private int storable(RelationStatement.Grant statement, String mount) {
+        try {
+            if (statement.grant() && (statement.privileges() & StoredTable.REFERENCES) != 0) {
+                run.txn().tables(mount).requireFormat(6, "the REFERENCES privilege");
+            }
+            return statement.privileges();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED || statement.privileges() != StoredTable.ALL) {
+                throw e;
+            }
+            return StoredTable.ALL & ~StoredTable.REFERENCES;
         }
     }
 

@@ -152,7 +152,7 @@ final class TempCommands {
                     .failure("DROP INDEX cannot mix temporary and other indexes: index \"" + name
                             + "\" is not an index of a temporary table; drop it in a separate statement"));
             TableDraft draft = TableDraft.of(table, plans, this::isTaken);
-            draft.dropIndex(name);
+            draft.dropIndex(name, false);
             schema = schema.with(redefined(schema.rows(table.name()), draft.table()));
         }
         return schema;

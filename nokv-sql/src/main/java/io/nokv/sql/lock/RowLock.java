@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Outcome;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.catalog.TableDefinition;
 import java.util.Arrays;
 import java.util.List;
@@ -62,6 +63,28 @@ sealed interface RowLock {
         @Override
         public int hashCode() {
             return Arrays.hashCode(key);
+        }
+    }
+
+    /** A key that the server locks for a constraint, whatever the user's privileges are. Only guards are locked in SHARE mode. */
+    record ConstraintKey(Key key) implements RowLock {
+        @Override
+        public String mount() {
+            return key.mount();
+        }
+
+        @Override
+        public String shown() {
+            return key.shown();
+        }
+
+        @Override
+        public List<Outcome> request(NamespaceTxn txn, List<RowLock> rows, Mode mode, Policy policy, int wanted) {
+            TableWriter storage = txn.tables(mount()).forConstraints();
+            List<byte[]> keys = rows.stream().map(row -> ((ConstraintKey) row).key.key).toList();
+            return mode == Mode.SHARE
+                    ? storage.lockGuards(key.table.table(), key.space, keys)
+                    : storage.lockKeys(key.table.table(), key.space, keys, mode, policy, wanted);
         }
     }
 }

@@ -186,7 +186,7 @@ public final class StatementLocks {
     /** Waits for a concurrent change of a table's definition, and holds off further ones. A statement without locks has locked the table itself. */
     public static void lockForWriting(Execution execution, TableWriter storage, StoredTable table) {
         if (execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks) {
-            locks.lockTable(execution, storage, table, Mode.WRITE);
+            locks.lockTable(execution, storage, table, Mode.WRITE, Policy.WAIT);
         }
     }
 
@@ -199,18 +199,39 @@ public final class StatementLocks {
         if (execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks
                 && (keys.size() <= FEW_KEYS || locks.lockedExclusively + keys.size() <= locks.maxExclusive)) {
             locks.lockForWrite(execution, table.mount(),
-                    keys.stream().<RowLock>map(key -> new RowLock.Key(table, space, key)).toList(), List.of());
+                    constraintKeys(table, space, keys), List.of());
         }
     }
 
+    /** Waits for the transactions that remove referenced keys, and holds off further ones. Ends the attempt if one of the keys is gone. */
+    public static void lockGuards(Execution execution, TableDefinition.Stored table, long space, List<byte[]> keys) {
+        of(execution).lockAll(execution, constraintKeys(table, space, keys), Mode.SHARE, Policy.WAIT);
+    }
+
+    /** Locks the rows that the action of a foreign key changes. */
+    public static void lockChildren(Execution execution, TableDefinition.Stored table, List<byte[]> keys) {
+        of(execution).lockForWrite(execution, table.mount(), constraintKeys(table, table.storage(), keys), List.of());
+    }
+
+    private static List<RowLock> constraintKeys(TableDefinition.Stored table, long space, List<byte[]> keys) {
+        return keys.stream().<RowLock>map(key -> new RowLock.ConstraintKey(new RowLock.Key(table, space, key)))
+                .toList();
+    }
+
+    /** Locks a key that no row of a table can have. It excludes only the other callers of this method. */
+    public void lockUnusedKey(Execution execution, TableDefinition.Stored table, Policy policy) {
+        lockAll(execution, constraintKeys(table, table.storage(), List.of(new byte[]{(byte) 0xFF})), Mode.EXCLUSIVE,
+                policy);
+    }
+
     /** Locks a permanent table. Ends the attempt if the table has changed after the statement's version. */
-    public void lockTable(Execution execution, TableWriter storage, StoredTable table, Mode mode) {
+    public void lockTable(Execution execution, TableWriter storage, StoredTable table, Mode mode, Policy policy) {
         long since = clock.monotonicNanos();
-        Outcome outcome = storage.lockTable(table, mode, Policy.WAIT);
+        Outcome outcome = storage.lockTable(table, mode, policy);
         while (outcome == Outcome.BUSY || outcome == Outcome.DEADLOCK) {
-            requireWaiting("relation \"" + table.name() + "\"", outcome, Policy.WAIT, since);
+            requireWaiting("relation \"" + table.name() + "\"", outcome, policy, since);
             execution.cancellation().tickOfWait();
-            outcome = storage.lockTable(table, mode, Policy.WAIT);
+            outcome = storage.lockTable(table, mode, policy);
         }
         if (outcome == Outcome.CHANGED) {
             throw concurrentUpdate(Restart.KEEPING_LOCKS);

@@ -8,9 +8,9 @@ public sealed interface Alteration {
 
     record AddConstraint(RelationStatement.Constraint constraint) implements Alteration {}
 
-    record DropColumn(String column, boolean ifExists) implements Alteration {}
+    record DropColumn(String column, boolean ifExists, boolean cascades) implements Alteration {}
 
-    record DropConstraint(String name, boolean ifExists) implements Alteration {}
+    record DropConstraint(String name, boolean ifExists, boolean cascades) implements Alteration {}
 
     record RenameColumn(String column, String newName) implements Alteration {}
 

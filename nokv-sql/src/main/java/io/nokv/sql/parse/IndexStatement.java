@@ -27,7 +27,7 @@ public sealed interface IndexStatement extends ParsedStatement {
             implements
                 IndexStatement {}
 
-    record Drop(List<String> names, boolean ifExists) implements IndexStatement {}
+    record Drop(List<String> names, boolean ifExists, boolean cascades) implements IndexStatement {}
 
     /** Returns the error for any other index on a table of the namespace. */
     static SqlFailure unsupported() {

@@ -1,6 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.ForeignKey;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import java.util.List;
@@ -57,6 +58,10 @@ public sealed interface RelationStatement extends ParsedStatement {
 
     record CheckSpec(@Nullable String name, String expression) implements Constraint {}
 
+    /** A FOREIGN KEY constraint. Without {@code parentColumns} it refers to the primary key. */
+    record ForeignKeySpec(@Nullable String name, List<String> columns, Name parent, List<String> parentColumns,
+            ForeignKey.Rules rules) implements Constraint {}
+
     /** The table that a statement creates. */
     record NewTable(String label, boolean temporary, boolean ifNotExists) {
         public String name() {
@@ -101,7 +106,7 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    record DropTables(List<Name> names, boolean ifExists) implements RelationStatement {
+    record DropTables(List<Name> names, boolean ifExists, boolean cascades) implements RelationStatement {
         @Override
         public String tag() {
             return "DROP TABLE";
@@ -134,7 +139,7 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    record Truncate(List<Name> names, boolean restartsIdentity) implements RelationStatement {
+    record Truncate(List<Name> names, boolean restartsIdentity, boolean cascades) implements RelationStatement {
         @Override
         public String tag() {
             return "TRUNCATE TABLE";

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.TableLock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,10 @@ public sealed interface SessionCommand extends ParsedStatement {
     /** DISCARD. The target is ALL, PLANS, SEQUENCES or TEMP. */
     record Discard(String target) implements SessionCommand {}
 
-    /** LOCK TABLE in a mode that no supported statement conflicts with. Each table is the text of its name. */
-    record Lock(List<String> tables) implements SessionCommand {}
+    record Lock(List<TableLock> tables) implements SessionCommand {}
+
+    /** SET CONSTRAINTS. No names mean ALL. */
+    record SetConstraints(List<String> names, boolean deferred) implements SessionCommand {}
 
     record Listen(String channel) implements SessionCommand {}
 

@@ -139,7 +139,8 @@ final class DescriptionFunctions {
 
     private static @Nullable String constraintDefinition(CatalogSnapshot catalog, Arguments a) {
         return catalog.relations().constraint(a.number(0))
-                .map(constraint -> constraint.definition(a.count() > 1 && a.isTrue(1))).orElse(null);
+                .map(constraint -> constraint.definition(a.count() > 1 && a.isTrue(1), Relation::shortName))
+                .orElse(null);
     }
 
     private static void comments(CatalogFunctions into) {

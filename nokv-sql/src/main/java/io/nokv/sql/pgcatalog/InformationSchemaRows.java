@@ -2,6 +2,7 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.catalog.ForeignKey;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition.Identity;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
@@ -10,6 +11,7 @@ import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Kind;
 import io.nokv.sql.pgcatalog.SystemRows.Row;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +42,11 @@ final class InformationSchemaRows {
         views.accept("views", InformationSchemaRows::views);
         views.accept("columns", InformationSchemaRows::columns);
         views.accept("table_constraints", InformationSchemaRows::constraints);
-        views.accept("constraint_table_usage", in -> in.keys().forEach(in::constraint));
+        views.accept("constraint_table_usage", InformationSchemaRows::usedTables);
+        views.accept("referential_constraints", InformationSchemaRows::foreignKeys);
         views.accept("check_constraints", InformationSchemaRows::checks);
-        views.accept("key_column_usage", in -> in.keyColumns(true));
-        views.accept("constraint_column_usage", in -> in.keyColumns(false));
+        views.accept("key_column_usage", InformationSchemaRows::keyColumns);
+        views.accept("constraint_column_usage", InformationSchemaRows::usedColumns);
         views.accept("table_privileges", InformationSchemaRows::tablePrivileges);
         views.accept("role_table_grants", InformationSchemaRows::tablePrivileges);
         views.accept("column_privileges", InformationSchemaRows::columnPrivileges);
@@ -168,19 +171,24 @@ final class InformationSchemaRows {
         return catalog.relations().constraints().stream().filter(constraint -> isVisible(constraint.table())).toList();
     }
 
-    /** Returns the PRIMARY KEY and UNIQUE constraints. */
+    /** Returns the PRIMARY KEY, UNIQUE and FOREIGN KEY constraints. */
     private List<Constraint> keys() {
         return visibleConstraints().stream().filter(constraint -> constraint.condition() == null).toList();
     }
 
     private Row constraint(Constraint constraint) {
-        return name(row(constraint.table()), "constraint", constraint.table().schema(), constraint.name());
+        return constraint(constraint, constraint.table());
+    }
+
+    private Row constraint(Constraint constraint, Relation table) {
+        return name(row(table), "constraint", constraint.table().schema(), constraint.name());
     }
 
     private void constraints() {
         for (Constraint constraint : visibleConstraints()) {
-            constraint(constraint).set("constraint_type", constraint.type().label()).set("is_deferrable", NO)
-                    .set("initially_deferred", NO).set("enforced", YES)
+            constraint(constraint).set("constraint_type", constraint.type().label())
+                    .set("is_deferrable", yesOrNo(constraint.isDeferrable()))
+                    .set("initially_deferred", yesOrNo(constraint.isDeferred())).set("enforced", YES)
                     .set("nulls_distinct", constraint.type() == Constraint.Type.UNIQUE ? YES : null);
         }
     }
@@ -194,16 +202,49 @@ final class InformationSchemaRows {
         }
     }
 
-    /** Lists the columns of the keys with their positions, or those of all constraints without. */
-    private void keyColumns(boolean withPosition) {
-        for (Constraint constraint : withPosition ? keys() : visibleConstraints()) {
+    private void foreignKeys() {
+        for (Constraint constraint : keys()) {
+            Constraint.Reference reference = constraint.reference();
+            if (reference != null) {
+                ForeignKey.Rules rules = reference.key().rules();
+                Row row = name(rows.add(), "constraint", constraint.table().schema(), constraint.name())
+                        .set("match_option", rules.matchFull() ? "FULL" : "NONE")
+                        .set("update_rule", rules.onUpdate().label()).set("delete_rule", rules.onDelete().label());
+                catalog.relations().constraint(constraint.indexOid() + 1)
+                        .ifPresent(unique -> name(row, "unique_constraint", unique.table().schema(), unique.name()));
+            }
+        }
+    }
+
+    private void keyColumns() {
+        for (Constraint constraint : keys()) {
+            Constraint.Reference reference = constraint.reference();
             int position = 0;
             for (String column : constraint.columnNames()) {
-                Row row = constraint(constraint).set("column_name", column);
-                if (withPosition) {
-                    row.set("ordinal_position", ++position);
-                }
+                constraint(constraint).set("column_name", column).set("ordinal_position", ++position)
+                        .set("position_in_unique_constraint",
+                                reference == null ? null : reference.positionInIndex(position));
             }
+        }
+    }
+
+    /** A foreign key uses its parent, which the user may be unable to see. */
+    private static Optional<Relation> usedTable(Constraint constraint) {
+        return Optional
+                .ofNullable(constraint.reference() == null ? constraint.table() : constraint.reference().parent());
+    }
+
+    private void usedTables() {
+        keys().forEach(key -> usedTable(key).ifPresent(table -> constraint(key, table)));
+    }
+
+    private void usedColumns() {
+        for (Constraint constraint : visibleConstraints()) {
+            List<String> columns = constraint.reference() == null
+                    ? constraint.columnNames()
+                    : constraint.reference().key().parentColumns();
+            usedTable(constraint).ifPresent(
+                    table -> columns.forEach(column -> constraint(constraint, table).set("column_name", column)));
         }
     }
 

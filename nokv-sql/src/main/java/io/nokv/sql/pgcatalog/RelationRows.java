@@ -1,5 +1,6 @@
 package io.nokv.sql.pgcatalog;
 
+import io.nokv.sql.catalog.ForeignKey;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
@@ -57,6 +58,8 @@ final class RelationRows {
                     .set("relpersistence", relation.schema() == Schema.PG_TEMP ? "t" : "p")
                     .set("relkind", relation.kind().code()).set("relnatts", relation.columns().size())
                     .set("relispopulated", true).set("relreplident", relation.kind() == Kind.TABLE ? "d" : "n")
+                    // psql and pg_dump look for foreign keys only in tables with triggers.
+                    .set("relhastriggers", table != null && !table.references().isEmpty())
                     .set("relchecks", table == null ? 0 : table.checks().size()).set("relacl", acl(catalog, relation));
         }
     }
@@ -131,14 +134,32 @@ final class RelationRows {
 
     private static void constraints(CatalogSnapshot catalog, SystemRows rows) {
         for (Constraint constraint : catalog.relations().constraints()) {
-            rows.add().set("oid", constraint.oid()).set("conname", constraint.name())
+            SystemRows.Row row = rows.add().set("oid", constraint.oid()).set("conname", constraint.name())
                     .set("connamespace", constraint.table().schema().oid()).set("contype", constraint.type().code())
                     .set("convalidated", true).set("conrelid", constraint.table().oid())
                     .set("conindid", constraint.indexOid()).set("confupdtype", " ").set("confdeltype", " ")
                     .set("confmatchtype", " ").set("conislocal", true)
                     .set("connoinherit", constraint.condition() == null)
-                    .set("conkey", constraint.keys()).set("conbin", constraint.condition());
+                    .set("conkey", constraint.keys()).set("conbin", constraint.condition())
+                    .set("condeferrable", constraint.isDeferrable()).set("condeferred", constraint.isDeferred());
+            Constraint.Reference reference = constraint.reference();
+            if (reference != null) {
+                ForeignKey.Rules rules = reference.key().rules();
+                Relation parent = reference.parent();
+                row.set("confrelid", parent == null ? 0 : parent.oid()).set("confkey", reference.keys())
+                        .set("confupdtype", code(rules.onUpdate()))
+                        .set("confdeltype", code(rules.onDelete())).set("confmatchtype", rules.matchFull() ? "f" : "s");
+            }
         }
+    }
+
+    private static String code(ForeignKey.Action action) {
+        return switch (action) {
+            case NO_ACTION -> "a";
+            case RESTRICT -> "r";
+            case CASCADE -> "c";
+            case SET_NULL -> "n";
+        };
     }
 
     private static void sequences(CatalogSnapshot catalog, SystemRows rows) {

@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SearchPath;
+import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class Relations {
     private static final long FIRST_OID = 16_400;
     /** The statements that a user's table supports. Its grants decide who may run them. */
-    private static final Access OF_USERS_TABLE = new Access("arwdD", "arwdD", "arwdD");
+    private static final Access OF_USERS_TABLE = new Access("arwdDx", "arwdDx", "arwdDx");
     /** The relations that every mount has. */
     private static final Relations BUILT_IN = builtIn();
 
@@ -84,8 +85,30 @@ final class Relations {
         views.forEach(view -> all.add(view(stored, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
         tables.forEach(table -> addTable(stored, table, oids, all, constraints));
+        addForeignKeys(all, oids, constraints);
         temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, oids, all, constraints));
         return new Relations(path, all, constraints);
+    }
+
+    private static void addForeignKeys(List<Relation> all, Oids oids, List<Constraint> constraints) {
+        Map<References.Incoming, Relation> referenced = new HashMap<>();
+        for (Relation index : all) {
+            TableDefinition parent = index.definition();
+            if (parent != null && index.kind() == Kind.INDEX) {
+                parent.references().incoming().stream()
+                        .filter(incoming -> parent.index(incoming.index()).name().equals(index.name()))
+                        .forEach(incoming -> referenced.put(incoming, index));
+            }
+        }
+        for (Relation table : all) {
+            TableDefinition child = table.definition();
+            if (child != null && table.kind() == Kind.TABLE) {
+                child.references().outgoing()
+                        .forEach(key -> constraints.add(
+                                Constraint.ofForeignKey(oids.next(key(table.schema(), child.name()) + " " + key.name()),
+                                        table, key, referenced.get(References.Incoming.of(child.name(), key)))));
+            }
+        }
     }
 
     /** Adds a user's table with its indexes, sequences and constraints. */

@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 /** PostgreSQL's privileges on tables, with their letters in an ACL item. */
 enum TablePrivilege {
     INSERT('a', StoredTable.INSERT), SELECT('r', StoredTable.SELECT), UPDATE('w', StoredTable.UPDATE),
-    DELETE('d', StoredTable.DELETE), TRUNCATE('D', StoredTable.TRUNCATE), REFERENCES('x', 0), TRIGGER('t', 0);
+    DELETE('d', StoredTable.DELETE), TRUNCATE('D', StoredTable.TRUNCATE), REFERENCES('x', StoredTable.REFERENCES),
+    TRIGGER('t', 0);
 
     private final char letter;
     private final int bit;

@@ -25,6 +25,10 @@ final class ErrorFields {
             fields.put('H', Character.toUpperCase(hint.charAt(0)) + hint.substring(1) + ".");
         }
         fields.put('M', known.message(false, position == 0));
+        if (known.constraint() != null) {
+            fields.put('t', known.table());
+            fields.put('n', known.constraint());
+        }
         fields.put('R', known.reason());
         return fields;
     }

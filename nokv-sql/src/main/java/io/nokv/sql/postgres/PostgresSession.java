@@ -413,7 +413,9 @@ final class PostgresSession implements AutoCloseable {
     private long finishCopy() {
         try (Reservation work = new Reservation(rowPool, RowMemory.ALLOWANCE_BYTES)) {
             work.resize(copying.workBytes());
-            return copying.end();
+            long count = copying.end();
+            transaction.endCopy();
+            return count;
         }
     }
 

@@ -19,7 +19,6 @@ public final class Commands {
     /** The limit for the rows of a FETCH that the client takes in portions. */
     private static final long MAX_STORED_BYTES = 4L << 20;
 
-    private final Preparer preparer;
     private final Transaction transaction;
     private final TransactionSettings settings;
     private final Executions executions;
@@ -28,7 +27,6 @@ public final class Commands {
     private final Portals portals;
 
     Commands(Preparer preparer, TransactionSettings settings, Executions executions) {
-        this.preparer = preparer;
         this.transaction = preparer.transaction();
         this.settings = settings;
         this.executions = executions;
@@ -78,7 +76,10 @@ public final class Commands {
                 yield null;
             }
             case SessionCommand.Discard discard -> discard(discard.target());
-            case SessionCommand.Lock lock -> complete("LOCK TABLE", () -> lock(lock.tables()));
+            case SessionCommand.Lock lock ->
+                complete("LOCK TABLE", () -> transaction.lockTables(lock.tables(), portal));
+            case SessionCommand.SetConstraints set ->
+                complete("SET CONSTRAINTS", () -> transaction.setConstraints(set, portal));
             case SessionCommand.Listen(String channel) ->
                 complete("LISTEN", () -> transaction.listeners().listen(channel));
             case SessionCommand.Unlisten unlisten ->
@@ -101,12 +102,6 @@ public final class Commands {
     private static String complete(String tag, Runnable action) {
         action.run();
         return tag;
-    }
-
-    /** Only checks that the tables exist: they cannot be dropped, and the modes that would conflict are rejected. */
-    private void lock(List<String> tables) {
-        transaction.requireBlock("LOCK TABLE");
-        tables.forEach(table -> preparer.prepare("SELECT 1 FROM " + table, new int[0]));
     }
 
     private List<Object[]> show(@Nullable String name) {

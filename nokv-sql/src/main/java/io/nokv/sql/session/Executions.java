@@ -4,6 +4,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlExecutor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /** The executions of a session's portals. It numbers them, and tracks the running one for cancellation and for {@code pg_stat_activity}. */
 public final class Executions {
@@ -30,6 +31,17 @@ public final class Executions {
     void started(long id, PreparedSql statement) {
         last = new Started(statement.sql(), clock.wallMillis());
         running = id;
+    }
+
+    /** Runs a command that has no plan, and passes it the id by which a cancel request ends it. */
+    void run(LongConsumer command) {
+        long outer = running;
+        running = newId();
+        try {
+            command.accept(running);
+        } finally {
+            running = outer;
+        }
     }
 
     /** Makes a cancel request apply to a portal that continues. */

@@ -32,7 +32,7 @@ public record Statement(String sql, String verb, @Nullable SessionCommand comman
     public boolean mayTakeLong(boolean inTransaction) {
         return command instanceof SessionCommand.Cursor || command instanceof SessionCommand.Copy
                 || command instanceof SessionCommand.Prepare || command instanceof SessionCommand.Execute
-                || command instanceof SessionCommand.Lock
+                || command instanceof SessionCommand.Lock || command instanceof SessionCommand.SetConstraints
                 || (prepared != null && (inTransaction || !prepared.isBrief()));
     }
 

@@ -6,6 +6,7 @@ import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.api.TableLock;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
@@ -253,12 +254,31 @@ public final class Transaction {
      */
     public long insert(PreparedSql insert, List<List<Object>> rows, boolean continues) {
         requireWritable("COPY FROM");
-        if (continues) {
-            executor.continueBatch();
-        }
         long id = executions.newId();
         executions.started(id, insert);
-        return Arrays.stream(executeBatch(insert, rows, id, 0)).sum();
+        prepareFor(insert, false);
+        return Arrays.stream(executor.copy(insert, rows, continues, id, timeout(0))).sum();
+    }
+
+    /** Checks the references between the rows of a COPY, after its last batch. */
+    public void endCopy() {
+        executions.run(id -> executor.checkConstraints(false, id, timeout(0)));
+    }
+
+    void lockTables(List<TableLock> tables, Portal portal) {
+        requireBlock("LOCK TABLE");
+        beginExecutor();
+        executions.resume(portal);
+        executor.lockTables(tables, portal.execution, timeout(portal.timeoutMillis));
+    }
+
+    void setConstraints(SessionCommand.SetConstraints command, Portal portal) {
+        if (state == State.DEFAULT) {
+            warnOrFail(SqlState.NO_ACTIVE_TRANSACTION, "SET CONSTRAINTS can only be used in transaction blocks");
+        }
+        beginExecutor();
+        executions.resume(portal);
+        executor.setConstraints(command.names(), command.deferred(), portal.execution, timeout(portal.timeoutMillis));
     }
 
     SessionLocks locks() {
@@ -434,6 +454,7 @@ public final class Transaction {
         try {
             portals.closeIf(portal -> portal.depth != Portal.COMMITTED && !(portal.held && portal.runnable));
             if (executorBegun) {
+                executions.run(id -> executor.checkConstraints(true, id, timeout(0)));
                 locks.requireNotLost();
                 executorBegun = false;
                 executor.commit();

@@ -62,7 +62,8 @@ public final class Constraints {
         for (int i = 0; i < results.length; i++) {
             if (Boolean.FALSE.equals(results[i])) {
                 throw SqlState.CHECK_VIOLATION.failure("new row for relation \"" + table.name()
-                        + "\" violates check constraint \"" + table.checks().get(i).name() + "\"");
+                        + "\" violates check constraint \"" + table.checks().get(i).name() + "\"")
+                        .ofConstraint(table.label(), table.checks().get(i).name());
             }
         }
     }
@@ -71,10 +72,13 @@ public final class Constraints {
     public static SqlFailure duplicate(TableDefinition table, TableDefinition.Index index, Object[] row) {
         return SqlState.ALREADY_EXISTS
                 .failure("duplicate key value violates unique constraint \"" + index.name() + "\": "
-                        + index.columns().stream().map(at -> {
-                            TableColumn column = table.columns().get(at);
-                            return column.name() + " = "
-                                    + Casts.shorten(DataTypes.of(column.id()).format(row[at], ZoneOffset.UTC));
-                        }).collect(Collectors.joining(", ")));
+                        + index.columns().stream().map(at -> describe(table.columns().get(at), row[at]))
+                                .collect(Collectors.joining(", ")))
+                .ofConstraint(table.label(), index.name());
+    }
+
+    /** Returns a column with its value, for an error message. */
+    public static String describe(TableColumn column, Object value) {
+        return column.name() + " = " + Casts.shorten(DataTypes.of(column.id()).format(value, ZoneOffset.UTC));
     }
 }

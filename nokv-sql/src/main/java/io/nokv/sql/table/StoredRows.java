@@ -41,6 +41,7 @@ public final class StoredRows implements RowStore {
     private final @Nullable RowSet touched;
     private final LongConsumer memory;
     private final KeyLocks locks;
+    private final Listener listener;
     private final List<RowChange> buffered = new ArrayList<>();
     private long bufferedBytes;
 
@@ -51,6 +52,12 @@ public final class StoredRows implements RowStore {
     @FunctionalInterface
     public interface KeyLocks {
         void lock(long space, List<byte[]> keys);
+    }
+
+    /** The receiver of each change. {@code before} is null for an inserted row, and {@code after} for a deleted one. */
+    @FunctionalInterface
+    public interface Listener {
+        void changed(TableDefinition table, Object @Nullable [] before, Object @Nullable [] after);
     }
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -69,7 +76,7 @@ public final class StoredRows implements RowStore {
      * @param memory receives the size of the buffer in bytes, and throws to prevent its growth
      */
     public StoredRows(TableDefinition table, TableWriter storage, @Nullable RowSet touched, LongConsumer memory,
-            KeyLocks locks) {
+            KeyLocks locks, Listener listener) {
         this.table = table;
         this.place = Objects.requireNonNull(table.stored());
         this.stored = place.table();
@@ -78,6 +85,7 @@ public final class StoredRows implements RowStore {
         this.touched = touched;
         this.memory = memory;
         this.locks = locks;
+        this.listener = listener;
     }
 
     /** A key that existed before the statement is touched first when its row is updated or deleted. */
@@ -159,6 +167,7 @@ public final class StoredRows implements RowStore {
             forgetExpected(before);
             forgetExpected(after);
         }
+        listener.changed(table, before, after);
         buffered.add(new RowChange(key, before, after));
         bufferedBytes += weight(before) + weight(after);
         if (buffered.size() == MAX_BUFFERED_ROWS || bufferedBytes >= MAX_BUFFERED_BYTES) {
@@ -184,6 +193,9 @@ public final class StoredRows implements RowStore {
             byte[][] newKeys = writeRows();
             for (Index index : table.secondaryIndexes()) {
                 writeEntries(index, newKeys);
+            }
+            for (int index : table.references().guarded()) {
+                writeGuards(table.index(index));
             }
         } finally {
             buffered.clear();
@@ -252,6 +264,29 @@ public final class StoredRows implements RowStore {
         if (!blind.isEmpty()) {
             storage.write(stored, space, blind);
         }
+    }
+
+    /** Writes the guards of the keys that appear or disappear. The index itself has been checked for duplicates. */
+    private void writeGuards(Index index) {
+        byte[] guard = TableWriter.guardValue();
+        List<byte[]> removed = new ArrayList<>();
+        List<TableWriter.Write> writes = new ArrayList<>();
+        for (RowChange row : buffered) {
+            byte[] old = row.before == null ? null : layout.guardKey(index, row.before);
+            byte[] added = row.after == null ? null : layout.guardKey(index, row.after);
+            if (old != null && !Arrays.equals(old, added)) {
+                removed.add(old);
+                writes.add(new TableWriter.Write(old, guard, null));
+            }
+            if (added != null && !Arrays.equals(old, added)) {
+                writes.add(new TableWriter.Write(added, null, guard));
+            }
+        }
+        long space = table.guardSpaceOf(index.id());
+        if (!removed.isEmpty()) {
+            locks.lock(space, removed);
+        }
+        storage.write(stored, space, writes);
     }
 
     /** Returns whether nothing is stored from the first to the last of some ascending keys, as is usual in a sorted load. */

@@ -15,7 +15,8 @@ public final class StoredTableCodec implements TableCodec {
             if (expected != null && !Arrays.equals(key, expected)) {
                 throw new IllegalArgumentException("the row is not stored under its primary key");
             }
-            return layout.entriesOf(key, value).stream().map(entry -> new Entry(entry.key(), entry.value())).toList();
+            return layout.entriesOf(key, value).stream()
+                    .map(entry -> entry == null ? null : new Entry(entry.key(), entry.value())).toList();
         };
     }
 }

@@ -7,6 +7,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Index;
 import io.nokv.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,10 +74,34 @@ public final class TableLayout {
         return length == 0 ? in.rest() : Arrays.copyOfRange(entryKey, entryKey.length - length, entryKey.length);
     }
 
-    /** Returns the entries that a stored row must have, one for each secondary index. */
-    public List<Entry> entriesOf(byte[] rowKey, byte[] rowValue) {
+    /** Returns the entries that a stored row must have, one for each secondary index and then its guards. A missing guard is null. */
+    public List<@Nullable Entry> entriesOf(byte[] rowKey, byte[] rowValue) {
         Object[] row = codec.read(rowValue);
-        return table.secondaryIndexes().stream().map(index -> entry(index, row, rowKey)).toList();
+        List<@Nullable Entry> entries = new ArrayList<>();
+        table.secondaryIndexes().forEach(index -> entries.add(entry(index, row, rowKey)));
+        for (int index : table.references().guarded()) {
+            byte[] key = guardKey(table.index(index), row);
+            entries.add(key == null ? null : new Entry(key, TableWriter.guardValue(), true));
+        }
+        return entries;
+    }
+
+    /** Returns the key of a row's guard for a referenced index. Returns null if a part of it is NULL, because no child can refer to it. */
+    public byte @Nullable [] guardKey(Index index, Object[] row) {
+        out.reset();
+        for (int column : index.columns()) {
+            if (row[column] == null) {
+                return null;
+            }
+            KeyCodec.write(out, table.columns().get(column).id(), row[column]);
+        }
+        return out.toBytes();
+    }
+
+    /** Returns the start of the keys of an index that agree with a row in their first {@code count} columns. */
+    public byte[] prefix(Index index, int count, Object[] row) {
+        writeKey(index, count, row);
+        return out.toBytes();
     }
 
     /** Returns the key that a stored row must have, or null if the table has no primary key. */
@@ -86,9 +111,14 @@ public final class TableLayout {
 
     /** Returns false if one of the values is NULL. */
     private boolean writeKey(Index index, Object[] row) {
+        return writeKey(index, index.columns().size(), row);
+    }
+
+    private boolean writeKey(Index index, int count, Object[] row) {
         out.reset();
         boolean complete = true;
-        for (int column : index.columns()) {
+        for (int i = 0; i < count; i++) {
+            int column = index.columns().get(i);
             KeyCodec.write(out, table.columns().get(column).id(), row[column]);
             complete &= row[column] != null;
         }

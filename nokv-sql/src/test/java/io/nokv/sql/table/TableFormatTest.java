@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.nokv.base.codec.Bytes;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.expr.DataTypes;
@@ -39,7 +40,7 @@ final class TableFormatTest {
     private static TableDefinition table(Column.Type type) {
         return new TableDefinition("t", "t", "", List.of(TableColumn.of("c", type, 0, 0, true)),
                 List.of(new TableDefinition.Field(1, "c", null, null, TableDefinition.Identity.NONE, null)), List.of(),
-                List.of(), TableDefinition.OnCommit.PRESERVE_ROWS, 2, null);
+                List.of(), TableDefinition.OnCommit.PRESERVE_ROWS, 2, References.NONE, null);
     }
 
     /** Databases contain these bytes, so a line of the fixture must never change. */

@@ -74,6 +74,28 @@ public final class TransactionLocks implements Leaseholder {
                 (granted, positions) -> findChangedKeys(granted, positions.stream().map(keys::get).toList()));
     }
 
+    /** See {@link io.nokv.fsmeta.api.TableWriter#lockGuards}. The commit must not check these rows, because other holders add to them. */
+    public List<Outcome> acquireGuards(long mount, List<byte[]> keys) {
+        long space = LockIds.claimSpace(mount);
+        List<Long> ids = keys.stream().map(LockIds::ofKey).toList();
+        if (held.size() + keys.size() > RowLockRequest.MAX_WRITE_LOCKS
+                || ids.stream().allMatch(id -> held.contains(new Lock(space, id, Mode.SHARE)))) {
+            return Collections.nCopies(keys.size(), Outcome.LOCKED);
+        }
+        return acquire(new LockService.Request(owner, txn.version(), space, ids, Mode.SHARE, Policy.WAIT, ids.size()),
+                (_, positions) -> findDeleted(positions.stream().map(keys::get).toList()));
+    }
+
+    private List<Integer> findDeleted(List<byte[]> keys) {
+        View latest = runner.latest();
+        if (latest.version() <= txn.version()) {
+            return List.of();
+        }
+        List<byte[]> now = latest.multiGet(keys);
+        return IntStream.range(0, keys.size()).filter(i -> now.get(i) == null && txn.written(keys.get(i)) == null)
+                .boxed().toList();
+    }
+
     /**
      * Locks a table. A writer locks one of its shards, and any other mode locks them all. The lock table has no queue, so with a single lock,
      * overlapping writers could keep a change of the definition waiting for ever.

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -140,7 +141,7 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     }
 
     private StoredTable current(StoredTable table) {
-        StoredTable current = call(() -> sameTable(txn, table));
+        StoredTable current = findAgain(table);
         if (current == null) {
             throw changed(table);
         }
@@ -308,6 +309,39 @@ public final class TableChanges extends StoredTableReader implements TableWriter
                 TableKeys.byId(mount, table.id()));
         return call(() -> runner.latest().multiGetVersioned(keys).stream()
                 .anyMatch(row -> row != null && row.version() > version));
+    }
+
+    @Override
+    public void requireUnchanged(StoredTable table) {
+        change(() -> txn.check(TableKeys.size(mount, table.id(), table.version())));
+    }
+
+    @Override
+    public void dependOnGuards(StoredTable table, long space, List<byte[]> keys) {
+        change(() -> {
+            for (byte[] key : storedKeys(table, space, keys)) {
+                // A check would leave no version with which a later deletion could conflict.
+                txn.add(key, List.of(CounterRecord.Delta.add(0, 0)));
+            }
+        });
+    }
+
+    @Override
+    public List<Outcome> lockGuards(StoredTable table, long space, List<byte[]> keys) {
+        return call(() -> context.locks.apply(keys.size()).acquireGuards(mount, storedKeys(table, space, keys)));
+    }
+
+    @Override
+    public @Nullable StoredTable findAgain(StoredTable table) {
+        return call(() -> sameTable(txn, table));
+    }
+
+    @Override
+    public void requireFormat(int format, String feature) {
+        call(() -> {
+            runner.requireFormat(format, feature);
+            return null;
+        });
     }
 
     @Override

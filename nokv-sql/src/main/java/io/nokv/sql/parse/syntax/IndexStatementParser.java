@@ -39,10 +39,7 @@ final class IndexStatementParser {
     private IndexStatement drop() {
         boolean ifExists = in.accept("IF", "EXISTS");
         List<String> names = in.list(this::unqualifiedName);
-        if (!in.accept("RESTRICT")) {
-            in.accept("CASCADE");
-        }
-        return new IndexStatement.Drop(names, ifExists);
+        return new IndexStatement.Drop(names, ifExists, RelationStatementParser.behavior(in));
     }
 
     private String unqualifiedName() {

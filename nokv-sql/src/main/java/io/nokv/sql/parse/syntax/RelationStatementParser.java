@@ -51,8 +51,7 @@ final class RelationStatementParser {
             in.accept("TABLE");
             List<RelationStatement.Name> names = in.list(this::tableName);
             boolean restarts = !in.accept("CONTINUE", "IDENTITY") && in.accept("RESTART", "IDENTITY");
-            behavior(in);
-            return new RelationStatement.Truncate(names, restarts);
+            return new RelationStatement.Truncate(names, restarts, behavior(in));
         }
         if (in.accept("ALTER", "TABLE")) {
             boolean ifExists = in.accept("IF", "EXISTS");
@@ -70,7 +69,7 @@ final class RelationStatementParser {
             return switch (kind) {
                 case "VIEW" -> new RelationStatement.DropViews(removed(), ifExists);
                 case "SEQUENCE" -> new RelationStatement.DropSequences(removed(), ifExists);
-                default -> new RelationStatement.DropTables(removed(), ifExists);
+                default -> new RelationStatement.DropTables(in.list(() -> name(in)), ifExists, behavior(in));
             };
         }
         SqlParserPos start = in.next().position();
@@ -189,10 +188,9 @@ final class RelationStatementParser {
         return names;
     }
 
-    static void behavior(TokenStream in) {
-        if (!in.accept("RESTRICT")) {
-            in.accept("CASCADE");
-        }
+    /** Reads an optional RESTRICT or CASCADE, and returns whether it is CASCADE. */
+    static boolean behavior(TokenStream in) {
+        return !in.accept("RESTRICT") && in.accept("CASCADE");
     }
 
     static RelationStatement.Name name(TokenStream in) {

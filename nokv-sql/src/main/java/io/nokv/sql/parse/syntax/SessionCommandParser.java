@@ -1,5 +1,7 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.api.TableLock;
+import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SessionCommand.Assignment;
 import java.util.ArrayList;
@@ -104,18 +106,37 @@ final class SessionCommandParser {
 
     private SessionCommand lock() {
         in.accept("TABLE");
-        List<String> tables = in.list(() -> {
+        List<Map.Entry<RelationStatement.Name, String>> tables = in.list(() -> {
             in.accept("ONLY");
             Token first = in.peek();
-            in.tableName();
-            return in.textFrom(first);
+            return Map.entry(RelationStatementParser.name(in), in.textFrom(first));
         });
-        if (!in.accept("IN", "ACCESS", "SHARE", "MODE") && !in.accept("IN", "ROW", "SHARE", "MODE")
-                && !in.accept("IN", "ROW", "EXCLUSIVE", "MODE")) {
-            throw in.unsupported("LOCK in a mode that blocks other sessions");
+        TableLock.Mode mode = in.accept("IN") ? lockMode() : TableLock.Mode.ACCESS_EXCLUSIVE;
+        boolean waits = !in.accept("NOWAIT");
+        return new SessionCommand.Lock(tables.stream().map(
+                table -> new TableLock(table.getKey().schema(), table.getKey().name(), table.getValue(), mode, waits))
+                .toList());
+    }
+
+    private TableLock.Mode lockMode() {
+        for (TableLock.Mode mode : TableLock.Mode.values()) {
+            if (in.accept((mode + "_MODE").split("_"))) {
+                return mode;
+            }
         }
-        in.accept("NOWAIT");
-        return new SessionCommand.Lock(tables);
+        throw in.error("a lock mode");
+    }
+
+    private SessionCommand setConstraints() {
+        List<String> names = in.accept("ALL") ? List.of() : in.list(() -> {
+            RelationStatement.Name name = RelationStatementParser.name(in);
+            return name.mayBeStored() ? name.name() : name.schema() + "." + name.name();
+        });
+        boolean deferred = in.accept("DEFERRED");
+        if (!deferred) {
+            in.expect("IMMEDIATE");
+        }
+        return new SessionCommand.SetConstraints(names, deferred);
     }
 
     /** Reads a name that may follow a keyword. The keyword alone is the name. */
@@ -126,6 +147,9 @@ final class SessionCommandParser {
     // ---- settings ---------------------------------------------------------------------------------------------
 
     private SessionCommand set() {
+        if (!in.is(1, ".") && in.acceptUnlisted("CONSTRAINTS")) {
+            return setConstraints();
+        }
         boolean local = in.accept("LOCAL");
         if (!local && !in.isAhead("SESSION", "CHARACTERISTICS") && !in.isAhead("SESSION", "AUTHORIZATION")) {
             in.accept("SESSION");

@@ -75,10 +75,10 @@ final class TableParser {
         boolean ifExists = verb.equals("DROP") && in.accept("IF", "EXISTS");
         String name = name();
         if (verb.equals("DROP")) {
-            RelationStatementParser.behavior(in);
+            boolean cascades = RelationStatementParser.behavior(in);
             return ofConstraint
-                    ? new Alteration.DropConstraint(name, ifExists)
-                    : new Alteration.DropColumn(name, ifExists);
+                    ? new Alteration.DropConstraint(name, ifExists, cascades)
+                    : new Alteration.DropColumn(name, ifExists, cascades);
         }
         if (verb.equals("RENAME")) {
             in.expect("TO");
@@ -132,9 +132,8 @@ final class TableParser {
     /** Reads a constraint of a column, or of the table if that is null. Returns null if none comes next. */
     private @Nullable Constraint constraint(@Nullable String column) {
         String name = in.acceptUnlisted("CONSTRAINT") ? in.name() : null;
-        if (in.isAhead("FOREIGN", "KEY") || (column != null && in.is("REFERENCES"))) {
-            throw SqlState.NOT_SUPPORTED.failure("foreign keys are not supported", in.position())
-                    .withHint("remove the constraint, and check the reference with a join");
+        if (column == null ? in.acceptUnlisted("FOREIGN", "KEY") : in.is("REFERENCES")) {
+            return new ForeignKeyParser(in, this).references(name, column == null ? names() : List.of(column));
         }
         if (in.isAhead("EXCLUDE", "(") || in.isAhead("EXCLUDE", "USING")) {
             throw in.unsupported("an exclusion constraint");
@@ -152,7 +151,7 @@ final class TableParser {
             constraint = new RelationStatement.IndexSpec(name, column == null ? names() : List.of(column), List.of(),
                     true, primary, true);
         } else if (name != null && column == null) {
-            throw in.error("CHECK, PRIMARY KEY or UNIQUE");
+            throw in.error("CHECK, FOREIGN KEY, PRIMARY KEY or UNIQUE");
         }
         if (constraint != null || column != null) {
             in.acceptUnlisted("NOT", "DEFERRABLE");

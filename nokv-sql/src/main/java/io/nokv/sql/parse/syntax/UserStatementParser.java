@@ -195,7 +195,7 @@ final class UserStatementParser {
                     : StoredTable.PRIVILEGES.get(name.toUpperCase(Locale.ROOT));
             if (bits == null) {
                 throw SqlState.NOT_SUPPORTED.failure("unsupported privilege")
-                        .withHint("use SELECT, INSERT, UPDATE, DELETE, TRUNCATE or ALL");
+                        .withHint("use SELECT, INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES or ALL");
             }
             privileges |= bits;
         }

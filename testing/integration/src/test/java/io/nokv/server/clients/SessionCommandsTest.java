@@ -51,7 +51,9 @@ class SessionCommandsTest {
     void tablesAreLockedOnlyInModesThatBlockNobody(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
             assertEquals("25P01", run(c, "LOCK files IN ACCESS SHARE MODE"));
+            execute(c, "BEGIN");
             assertEquals("0A000", run(c, "LOCK TABLE files"));
+            execute(c, "ROLLBACK");
             execute(c, "BEGIN", "LOCK TABLE nokv.files, ONLY entries IN ROW EXCLUSIVE MODE NOWAIT");
             assertEquals("42P01", run(c, "LOCK TABLE folders IN ACCESS SHARE MODE"));
             execute(c, "ROLLBACK");

@@ -148,7 +148,7 @@ class TableCatalogTest {
             assertEquals("t|t|t, f|f|f", text(root, held));
             execute(root, "CREATE ROLE reviewers", "GRANT reviewers TO bob", "GRANT SELECT ON \"Boxes\" TO reviewers");
             try {
-                assertEquals("ada|{ada=arwdD/ada,reviewers=r/ada}", text(root, acl));
+                assertEquals("ada|{ada=arwdDx/ada,reviewers=r/ada}", text(root, acl));
                 assertEquals("t|t|t, t|f|f", text(root, held));
                 assertEquals("t|f", text(bob,
                         "SELECT has_table_privilege('\"Boxes\"', 'SELECT'), has_table_privilege('\"Boxes\"', 'INSERT')"));

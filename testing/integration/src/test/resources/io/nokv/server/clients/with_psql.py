@@ -93,7 +93,7 @@ def describe_tables():
         for command in ("\\d", "\\dt", "\\dt+ box*"):
             shows(command, "nokv|boxes|table|ada")
         shows("\\di", "nokv|by_width|index|ada|boxes")
-        shows("\\dp boxes", "ada=arwdD/ada", "\n=ar/ada")
+        shows("\\dp boxes", "ada=arwdDx/ada", "\n=ar/ada")
         shows("BEGIN; ALTER TABLE boxes RENAME label TO class;\n\\d boxes", "class|character varying(20)", "btree (path, class)")
     finally:
         psql("DROP TABLE boxes")

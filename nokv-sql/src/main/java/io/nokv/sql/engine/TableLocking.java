@@ -1,0 +1,79 @@
+package io.nokv.sql.engine;
+
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.api.TableLock;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.RelationStatement;
+import java.util.List;
+
+/** The execution of LOCK TABLE. Queries read a fixed version and take no table lock, so their two modes only check that the table exists. */
+record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun run) {
+    private static final int MODIFY = StoredTable.UPDATE | StoredTable.DELETE | StoredTable.TRUNCATE;
+
+    void lock(List<TableLock> requests) {
+        requests.forEach(request -> plans.prepareStatement("SELECT 1 FROM " + request.written(), List.of()));
+        TableLock.Mode mode = requests.getFirst().mode();
+        SessionTransaction transaction = context.transaction;
+        if (mode == TableLock.Mode.ACCESS_SHARE || mode == TableLock.Mode.ROW_SHARE
+                || (mode == TableLock.Mode.ROW_EXCLUSIVE && transaction.isReadOnly())) {
+            return;
+        }
+        transaction.requireWritable("lock a table in this mode");
+        run.atomically(() -> {
+            requests.forEach(this::lock);
+            // The previous holder may have changed other tables or files.
+            if (!transaction.hasRunStatement() || (!context.keepsSnapshot() && mode != TableLock.Mode.ROW_EXCLUSIVE)) {
+                transaction.advanceAfterStatement();
+            }
+            return 0;
+        });
+    }
+
+    private void lock(TableLock request) {
+        // Release 0.5.0 accepted ROW EXCLUSIVE for every relation that the user can see.
+        boolean isOptional = request.mode() == TableLock.Mode.ROW_EXCLUSIVE;
+        TableDefinition table = plans.table(new RelationStatement.Name(request.schema(), request.name()));
+        if (table == null && !isOptional) {
+            // The table may have been dropped during the wait.
+            plans.prepare("SELECT 1 FROM " + request.written(), List.of());
+            throw SqlState.NOT_SUPPORTED
+                    .failure("cannot lock the view or built-in table \"" + request.name()
+                            + "\" in a mode that blocks other sessions")
+                    .withHint("use SELECT ... FOR UPDATE, or an advisory lock");
+        }
+        TableDefinition.Stored stored = table == null ? null : table.stored();
+        if (stored == null) {
+            return;
+        }
+        if ((run.txn().tables(stored.mount()).privileges(stored.table())
+                & (MODIFY | (isOptional ? StoredTable.INSERT : 0))) != 0) {
+            acquire(stored, request);
+        } else if (!isOptional) {
+            throw SqlState.NOT_PERMITTED.failure("permission denied for table " + request.name());
+        }
+    }
+
+    private void acquire(TableDefinition.Stored table, TableLock request) {
+        TableWriter storage = run.txn().tables(table.mount()).forConstraints();
+        RowLockRequest.Policy policy = request.waits() ? RowLockRequest.Policy.WAIT : RowLockRequest.Policy.NOWAIT;
+        RowLockRequest.Mode mode = switch (request.mode()) {
+            case ROW_EXCLUSIVE, SHARE_UPDATE_EXCLUSIVE -> RowLockRequest.Mode.WRITE;
+            case SHARE -> RowLockRequest.Mode.SHARE;
+            default -> RowLockRequest.Mode.EXCLUSIVE;
+        };
+        run.withLocks((execution, locks) -> {
+            locks.lockTable(execution, storage, table.table(), mode, policy);
+            if (request.mode() == TableLock.Mode.SHARE_UPDATE_EXCLUSIVE) {
+                locks.lockUnusedKey(execution, table, policy);
+            }
+        });
+        if (mode != RowLockRequest.Mode.WRITE) {
+            // The lock can be lost in a fail-over.
+            storage.requireUnchanged(table.table());
+            context.transaction.changed(1);
+        }
+    }
+}
