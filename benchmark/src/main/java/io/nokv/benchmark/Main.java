@@ -3,6 +3,7 @@ package io.nokv.benchmark;
 import io.nokv.benchmark.datasets.DatasetsBenchmark;
 import io.nokv.benchmark.engine.EngineBenchmark;
 import io.nokv.benchmark.fetch.BulkFetch;
+import io.nokv.benchmark.files.FilesBenchmark;
 import io.nokv.benchmark.jmh.JmhBenchmark;
 import io.nokv.benchmark.namespace.Beside;
 import io.nokv.benchmark.namespace.Features;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Command;
 @Command(name = "benchmark", mixinStandardHelpOptions = true, subcommands = {NamespaceBenchmark.class,
         Beside.class, Features.class,
         BulkFetch.class, ClaimsBenchmark.class, ClusterBenchmark.class, ColdBenchmark.class,
-        DatasetsBenchmark.class, EngineBenchmark.class, FollowBenchmark.class, ImportBenchmark.class,
+        DatasetsBenchmark.class, EngineBenchmark.class, FilesBenchmark.class, FollowBenchmark.class,
+        ImportBenchmark.class,
         JmhBenchmark.class,
         LargeTreeBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,

@@ -50,6 +50,10 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
+    public ProcessHandle handle() {
+        return process.toHandle();
+    }
+
     /** What it printed up to being ready. */
     public List<String> heard() {
         return heard;

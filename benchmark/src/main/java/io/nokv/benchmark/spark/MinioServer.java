@@ -16,9 +16,9 @@ import software.amazon.awssdk.core.sync.RequestBody;
 /** A MinIO server on a free loopback port, with one bucket. */
 public record MinioServer(ChildProcess process, URI endpoint, Path data) implements AutoCloseable {
     public static final String BUCKET = "benchmark";
-    static final String REGION = "us-east-1";
-    private static final String ACCESS_KEY = "benchmark";
-    private static final String SECRET_KEY = "benchmark-secret";
+    public static final String REGION = "us-east-1";
+    public static final String ACCESS_KEY = "benchmark";
+    public static final String SECRET_KEY = "benchmark-secret";
 
     public static MinioServer start(Path program, Path directory) throws IOException {
         URI endpoint;

@@ -1,0 +1,105 @@
+package io.nokv.benchmark.files;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
+import io.nokv.benchmark.spark.MinioServer;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+
+/** A server with one user, and a mount and a gateway for each of NoKV's settings. All start through the launcher. */
+final class NokvTargets {
+    private static final String USER = "benchmark";
+
+    private final Daemons daemons;
+    private final Peers peers;
+    private final Duration latency;
+    private final ServerProcess server;
+    private final String address;
+    private final NamespaceClient client;
+    /** The user's password, which is also the gateways' key. */
+    private final Path secret;
+
+    NokvTargets(Peers peers, Duration latency) throws IOException {
+        this.daemons = peers.daemons();
+        this.peers = peers;
+        this.latency = latency;
+        Path home = daemons.directory("server");
+        server = daemons.own(ServerProcess.launch(new NokvProgram(List.of(NokvProgram.ownLauncher()), Map.of()),
+                home.resolve("data"), home.resolve("log"), List.of()));
+        server.awaitReady();
+        address = Objects.requireNonNull(server.addresses().get("grpc"));
+        String password = UUID.randomUUID().toString();
+        secret = Files.writeString(Files.createTempFile(home, "secret", ""), password);
+        try (Connection sql = server.connect(); Statement statement = sql.createStatement()) {
+            statement.execute("CREATE USER " + USER + " SUPERUSER PASSWORD '" + password + "'");
+        } catch (SQLException e) {
+            throw new IOException("cannot create the user " + USER, e);
+        }
+        client = daemons.own(NamespaceClient.connect(NamespaceClientOptions.of(address, 1).withLogin(USER, password)));
+    }
+
+    Target<Path> mount(Target.Kind kind) throws IOException {
+        Path root = daemons.directory(kind + "/mounted");
+        ProcessBuilder command = Daemons.command(NokvProgram.ownLauncher(), "fuse", root, "--name-cache",
+                kind == Target.Kind.DEFAULTS ? "0s" : "1s");
+        List<ProcessHandle> processes = createMount(kind, command);
+        processes.add(daemons.mount(command, root));
+        return new Target<>(kind, root, processes);
+    }
+
+    Target<S3Connection.Endpoint> gateway(Target.Kind kind) throws IOException {
+        JsonNode key = new ObjectMapper()
+                .readTree(Daemons.run(NokvProgram.ownLauncher(), "user", "create-key", USER, "--key-file", secret,
+                        "--json", "--url",
+                        "jdbc:nokv://" + server.addresses().get("jdbc") + "?user=" + USER + "&passwordFile=" + secret))
+                .get(0);
+        S3Connection.Endpoint endpoint = new S3Connection.Endpoint(daemons.freePort(),
+                key.get("access_key_id").asText(),
+                key.get("secret_access_key").asText());
+        ProcessBuilder command = Daemons.command(NokvProgram.ownLauncher(), "s3", "--port", endpoint.port(),
+                "--key-file", secret);
+        List<ProcessHandle> processes = createMount(kind, command);
+        processes.add(daemons.start(command, log -> log.contains("serving mount")));
+        endpoint.createBucket();
+        return new Target<>(kind, endpoint, processes);
+    }
+
+    /** Creates a mount with its blob store, and points a gateway's command at it. Returns the processes behind that gateway. */
+    private List<ProcessHandle> createMount(Target.Kind kind, ProcessBuilder gateway) throws IOException {
+        List<ProcessHandle> processes = new ArrayList<>(List.of(server.handle()));
+        String mount = client.registerMount(kind.name().toLowerCase(Locale.ROOT)).name();
+        gateway.command().addAll(
+                List.of("--addr", address, "--mount", mount, "--user", USER, "--password-file", secret.toString()));
+        MountStorage storage;
+        if (kind == Target.Kind.LATENCY) {
+            MinioServer minio = peers.startMinio(kind + "/store");
+            processes.add(minio.process().handle());
+            gateway.environment().putAll(minio.environment());
+            gateway.command().addAll(
+                    List.of("--endpoint", daemons.own(new DelayProxy(minio.endpoint().getPort(), latency)).endpoint()));
+            storage = MountStorage.NONE.withBlobStore("s3://" + MinioServer.BUCKET);
+        } else {
+            storage = MountStorage.NONE.withBlobStore(daemons.directory(kind + "/blobs").toString());
+        }
+        client.contents().setStorage(mount,
+                kind == Target.Kind.NOKV ? storage.withInlineBytes(Content.MAX_INLINE_BYTES) : storage);
+        return processes;
+    }
+}
