@@ -32,6 +32,6 @@ public enum AccessPath {
 
     /** Reports to EXPLAIN ANALYZE that the running operator starts to read in this way. */
     public void record(Execution x) {
-        MeasuredOperator.record(this, x);
+        MeasuredOperator.record(label(), x);
     }
 }

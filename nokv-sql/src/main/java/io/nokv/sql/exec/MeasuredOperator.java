@@ -27,19 +27,23 @@ public final class MeasuredOperator implements StreamingOperator {
         private long fragments;
         private long receivedBytes;
         /** The access paths of the current opening in the order of their use, and the distinct such lists of the earlier ones. */
-        private List<AccessPath> paths = new ArrayList<>();
-        private final Set<List<AccessPath>> earlierPaths = new LinkedHashSet<>();
+        private List<String> paths = new ArrayList<>();
+        private final Set<List<String>> earlierPaths = new LinkedHashSet<>();
 
         /** Returns the access paths that the operator itself has used, such as "walk, scan". Openings that differ are separated by semicolons. */
         public String access() {
             return Stream.concat(earlierPaths.stream(), Stream.of(paths)).filter(each -> !each.isEmpty()).distinct()
-                    .map(each -> each.stream().map(AccessPath::label).collect(Collectors.joining(", ")))
+                    .map(each -> String.join(", ", each))
                     .collect(Collectors.joining("; "));
         }
 
         /** Adds an access path to the current opening. */
         public void used(AccessPath path) {
-            if (paths.isEmpty() || paths.getLast() != path) {
+            used(path.label());
+        }
+
+        private void used(String path) {
+            if (paths.isEmpty() || !paths.getLast().equals(path)) {
                 paths.add(path);
             }
         }
@@ -119,7 +123,7 @@ public final class MeasuredOperator implements StreamingOperator {
     }
 
     /** Adds an access path to the counts of the innermost running operator, if the execution is measured. */
-    static void record(AccessPath path, Execution execution) {
+    public static void record(String path, Execution execution) {
         Running running = execution.memos().stateOf(Running.class, () -> null);
         if (running != null) {
             running.counts.used(path);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Operators that look at one row at a time. */
 public final class RowOperators {
@@ -148,6 +149,11 @@ public final class RowOperators {
             slot.add(bytes);
         }
         return value;
+    }
+
+    /** Returns an operator that rearranges the values of each row. */
+    public static Operator map(Operator input, UnaryOperator<Object[]> function) {
+        return new Projection(input, null, _ -> function::apply);
     }
 
     /** As {@link #project}, for plain fields. */

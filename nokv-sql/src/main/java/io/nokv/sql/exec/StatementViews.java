@@ -22,6 +22,7 @@ public final class StatementViews {
     private final AtomicLong latest;
     private final @Nullable NamespaceTxn transaction;
     private NamespaceView current;
+    private long readCost;
     /** The last result of {@link #withoutTrash}, and its argument. */
     private @Nullable NamespaceView tables;
     private @Nullable NamespaceView tablesSource;
@@ -52,6 +53,15 @@ public final class StatementViews {
     /** Returns the transaction in which the statement runs, even while it reads a frozen view. Returns null if it has a view of its own. */
     public @Nullable NamespaceTxn transaction() {
         return transaction;
+    }
+
+    /** Returns the {@link ReadCost} of this thread's reads of permanent tables so far. */
+    public long readCost() {
+        return readCost;
+    }
+
+    public void addReadCost(long cost) {
+        readCost += cost;
     }
 
     /** Switches between the statement's transaction and a frozen view of it. */

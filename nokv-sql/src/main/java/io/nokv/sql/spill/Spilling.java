@@ -19,15 +19,22 @@ import org.jspecify.annotations.Nullable;
 public final class Spilling implements StreamingOperator {
     private final Operator inMemory;
     private final Operator external;
+    private final Object owner;
 
     public Spilling(Operator inMemory, Operator external) {
+        this(inMemory, external, new Object());
+    }
+
+    /** @param owner identifies the operator within an execution, which may create it anew for each opening */
+    public Spilling(Operator inMemory, Operator external, Object owner) {
+        this.owner = owner;
         this.inMemory = inMemory;
         this.external = external;
     }
 
     @Override
     public Cursor open(Execution x, ReadRequest request) {
-        AtomicBoolean spilled = x.memos().stateOf(this, AtomicBoolean::new);
+        AtomicBoolean spilled = x.memos().stateOf(owner, AtomicBoolean::new);
         return spilled.get() ? external.open(x) : new Attempt(x, spilled, request);
     }
 

@@ -109,6 +109,12 @@ public final class TableLayout {
         return primaryKey == null ? null : uniqueKey(primaryKey, codec.read(rowValue));
     }
 
+    /** Returns the bytes that the first columns of an index contribute to the key of a stored row. */
+    public byte[] keyPrefix(Index index, byte[] rowValue, int columns) {
+        writeKey(index, columns, codec.read(rowValue));
+        return out.toBytes();
+    }
+
     /** Returns false if one of the values is NULL. */
     private boolean writeKey(Index index, Object[] row) {
         return writeKey(index, index.columns().size(), row);

@@ -218,12 +218,10 @@ final class TableRowsTest {
         assertEquals("40000", run(b, "SELECT count(*) FROM jobs WHERE state = 'ready!'"));
     }
 
-    /** Returns the plan of a JoinChoice that has run. */
+    /** Returns the steps that a JoinChoice has taken. */
     private static String joinThatRan(String query) {
-        List<String> ran = SQL.lines("EXPLAIN ANALYZE " + query).stream()
-                .filter(line -> line.matches(" *(Lookup|Index|Hash)Join.*") && !line.contains("never")).toList();
-        assertEquals(1, ran.size(), ran::toString);
-        return ran.getFirst().strip().split(" ", 2)[0];
+        return SQL.lines("EXPLAIN ANALYZE " + query).stream().filter(line -> line.contains("JoinChoice")).findFirst()
+                .orElseThrow().replaceAll(".*access\\[(.*?)].*", "$1");
     }
 
     @Test
@@ -232,17 +230,17 @@ final class TableRowsTest {
         SQL.update("INSERT INTO files (path) VALUES ('/few/1')");
         SQL.update("UPDATE jobs SET tag = CASE id WHEN 1 THEN '/few/1' ELSE '/many/' || id END");
         String join = "SELECT count(*) FROM jobs JOIN files ON path = tag WHERE path LIKE ";
-        assertEquals("LookupJoin", joinThatRan(join + "'/many/%'"));
+        assertEquals("scan jobs, lookup files", joinThatRan(join + "'/many/%'"));
         assertEquals(3L, SQL.value(join + "'/many/%'"));
         SQL.update("INSERT INTO jobs (id, tag) SELECT n, '/many/' || n FROM generate_series(5, 1000) n");
-        assertEquals("HashJoin", joinThatRan(join + "'/many/%'"));
+        assertEquals("scan jobs, hash files", joinThatRan(join + "'/many/%'"));
         assertEquals(299L, SQL.value(join + "'/many/%'"));
-        assertEquals("IndexJoin", joinThatRan(join + "'/few/%'"));
+        assertEquals("scan files, lookup jobs", joinThatRan(join + "'/few/%'"));
         assertEquals(1L, SQL.value(join + "'/few/%'"));
         SQL.update("UPDATE jobs SET n = f.inode FROM files f WHERE f.path = tag");
         SQL.update("CREATE INDEX ON jobs (n)");
-        assertEquals("IndexJoin", joinThatRan("SELECT id FROM files JOIN jobs ON n = inode WHERE path LIKE '/few/%'"));
-        assertEquals("IndexJoin", joinThatRan("SELECT path FROM files JOIN jobs ON n = inode WHERE id < 9"));
+        assertEquals("scan files, lookup jobs", joinThatRan("SELECT id FROM files JOIN jobs ON n = inode WHERE path LIKE '/few/%'"));
+        assertEquals("scan jobs, lookup files", joinThatRan("SELECT path FROM files JOIN jobs ON n = inode WHERE id < 9"));
     }
 
     @Test

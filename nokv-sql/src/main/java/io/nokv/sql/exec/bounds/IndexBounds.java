@@ -2,6 +2,7 @@ package io.nokv.sql.exec.bounds;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.table.KeyCodec;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The part of a permanent table's index that a scan reads. It may include too much, because every condition is checked on the rows.
  *
  * @param parts for the leading columns of the index. All but the last are points
+ * @param edges the row comparisons on the columns of the index
  */
-public record IndexBounds(List<Part> parts) {
+public record IndexBounds(List<Part> parts, List<Edge> edges) {
     /** Further columns are not used if they would multiply the ranges beyond this number. */
     private static final int MAX_COMBINATIONS = 10_000;
 
@@ -97,12 +99,41 @@ public record IndexBounds(List<Part> parts) {
         }
     }
 
+    /**
+     * An inclusive bound on several consecutive columns of the index.
+     *
+     * @param position the number of index columns before the first of them
+     */
+    public record Edge(int position, boolean lower, List<Column.Type> types, List<Expr> values) {
+        /** Returns the keys within the bound, without the earlier columns. It uses the leading values that have exact keys. */
+        PathRange keys(Frame frame) {
+            byte[] key = Bytes.EMPTY;
+            for (int i = 0; i < values.size(); i++) {
+                Part column = new Part(types.get(i), List.of(), true);
+                Object value = values.get(i).eval(null, frame);
+                Object stored = column.hasKey(value) ? column.converted(value, RoundingMode.FLOOR) : null;
+                if (stored == null || !Values.same(value, stored)) {
+                    break;
+                }
+                key = Bytes.concat(key, KeyCodec.of(column.type, stored));
+            }
+            return lower || key.length == 0
+                    ? new PathRange(key, null)
+                    : new PathRange(Bytes.EMPTY, Bytes.prefixEnd(key));
+        }
+    }
+
     /** Evaluates the bounds. */
     public Keys keys(Frame frame) {
         List<PathRange> ranges = List.of(PathRange.ALL);
         int points = 0;
         for (Part part : parts) {
             List<PathRange> own = part.keys(frame);
+            for (Edge edge : edges) {
+                if (edge.position == points) {
+                    own = PathRange.intersection(own, List.of(edge.keys(frame)));
+                }
+            }
             if (ranges.size() > 1 && own.size() > 1 && (long) ranges.size() * own.size() > MAX_COMBINATIONS) {
                 break;
             }

@@ -97,6 +97,27 @@ public final class HashJoin implements StreamingOperator {
         return new Running(x, kind == JoinKind.FULL ? ReadRequest.ORDERED : request.ordered());
     }
 
+    /** Returns the hash table of the whole right side, or null if it would take more than half of the statement's free memory. */
+    JoinTable tryBuild(Execution x) {
+        JoinTable table = new JoinTable(keys, kind);
+        long maxBytes = (x.budget().limit() - x.budget().used()) / 2;
+        try (Cursor cursor = right.open(x)) {
+            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                RowKey key = Keys.of(keys.right, row, x);
+                if (table.bytes() > maxBytes || !table.tryAdd(key, row, x)) {
+                    x.budget().release(table.bytes());
+                    return null;
+                }
+            }
+        }
+        return table;
+    }
+
+    /** Joins some left rows with the result of {@link #tryBuild}. */
+    Cursor probe(JoinTable table, Cursor leftRows, Execution x) {
+        return new Probe(table, leftRows, x);
+    }
+
     /** Builds the table when the first row is asked for. */
     private final class Running implements Cursor {
         private final Execution x;

@@ -48,9 +48,23 @@ final class JoinTable {
 
     /** @param key null when the row has none */
     void add(RowKey key, Object[] row, Execution x) {
-        hashed &= key != null;
         long weight = MemoryBudget.weight(row) + BYTES_PER_ROW;
         x.budget().charge(weight);
+        put(key, row, weight);
+    }
+
+    /** Adds a row like {@link #add}, but returns false if memory is short. */
+    boolean tryAdd(RowKey key, Object[] row, Execution x) {
+        long weight = MemoryBudget.weight(row) + BYTES_PER_ROW;
+        boolean fits = x.budget().tryCharge(weight);
+        if (fits) {
+            put(key, row, weight);
+        }
+        return fits;
+    }
+
+    private void put(RowKey key, Object[] row, long weight) {
+        hashed &= key != null;
         bytes += weight;
         Kept kept = new Kept(row);
         if (!hashed || keepsOrder) {

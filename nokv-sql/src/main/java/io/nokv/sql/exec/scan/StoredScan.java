@@ -1,16 +1,21 @@
 package io.nokv.sql.exec.scan;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.bounds.IndexBounds;
+import io.nokv.sql.exec.bounds.IndexOrder;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.limit.RowMemory;
@@ -30,7 +35,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A scan of a permanent table in the order of its primary key or of a secondary index. Whole unique keys are looked up in batches. */
-public final class StoredScan implements StreamingOperator {
+public final class StoredScan implements StreamingOperator, TableRead {
     /** The first batch is small, so that a limit above does not pay for many rows. */
     private static final int FIRST_BATCH = 4;
     private static final int MAX_BATCH = 128;
@@ -47,7 +52,8 @@ public final class StoredScan implements StreamingOperator {
     /** The number of columns that identify one row in the index, or -1. */
     private final int uniqueColumns;
     private final IndexBounds bounds;
-    private final boolean reverse;
+    private final TableDefinition.@Nullable Index index;
+    private final IndexOrder order;
     private final @Nullable Expr asOf;
     private final RowCodec codec;
     private final boolean withKey;
@@ -58,7 +64,7 @@ public final class StoredScan implements StreamingOperator {
      * @param asOf the time of FOR SYSTEM_TIME AS OF, or null
      */
     public StoredScan(TableDefinition.Relation relation, @Nullable BitSet wanted, TableDefinition.@Nullable Index index,
-            IndexBounds bounds, boolean reverse, @Nullable Expr asOf) {
+            IndexBounds bounds, IndexOrder order, @Nullable Expr asOf) {
         this.table = relation.table();
         TableDefinition.Stored place = Objects.requireNonNull(table.stored());
         this.mount = place.mount();
@@ -66,7 +72,8 @@ public final class StoredScan implements StreamingOperator {
         this.space = index == null ? place.storage() : table.spaceOf(index);
         this.uniqueColumns = index != null && index.unique() ? index.columns().size() : -1;
         this.bounds = bounds;
-        this.reverse = reverse;
+        this.index = index;
+        this.order = order;
         this.asOf = asOf;
         this.withKey = relation.form() == TableDefinition.Form.NUMBERED;
         this.codec = new RowCodec(table, wanted, withKey ? 1 : 0);
@@ -84,72 +91,152 @@ public final class StoredScan implements StreamingOperator {
         return reader;
     }
 
-    /** Returns the number of rows within the bounds if it is at most {@code limit}, and otherwise the number in the whole table. */
-    public long estimateRows(Execution x, long limit) {
-        TableReader reader = reader(x);
-        if (!bounds.parts().isEmpty()) {
-            long count = 0;
-            try (Ranges entries = new Ranges(reader, bounds.keys(x).ranges())) {
-                for (; count <= limit && entries.next(); count++) {
-                    x.tick();
-                }
-            }
-            if (count <= limit) {
-                return count;
+    /** Without bounds, returns the exact size of the table whatever the limit is. */
+    @Override
+    public long count(Execution x, long limit) {
+        if (bounds.parts().isEmpty()) {
+            return reader(x).size(stored).rows();
+        }
+        IndexBounds.Keys keys = bounds.keys(x);
+        if (keys.points() == uniqueColumns) {
+            return keys.ranges().size();
+        }
+        long count = 0;
+        try (Ranges entries = new Ranges(x, reader(x), keys.ranges(), false)) {
+            for (; count <= limit && entries.next(); count++) {
+                x.tick();
             }
         }
-        return reader.size(stored).rows();
+        return count;
+    }
+
+    private boolean isPrimary() {
+        return space == stored.rowSpace();
+    }
+
+    @Override
+    public int rowCost() {
+        return isPrimary() ? 1 : 1 + ReadCost.FETCH;
+    }
+
+    @Override
+    public String label() {
+        return index == null || (isPrimary() && bounds.parts().isEmpty()) ? AccessPath.SCAN.label() : index.name();
+    }
+
+    @Override
+    public Operator without(Set<ByteBuffer> keys) {
+        return (StreamingOperator) (x, request) -> rows(x, keys).divisible(request);
     }
 
     @Override
     public Cursor open(Execution x, ReadRequest request) {
+        return rows(x, Set.of()).divisible(request);
+    }
+
+    /** Opens the scan without the rows that have certain keys. */
+    Rows rows(Execution x, Set<ByteBuffer> skipped) {
         IndexBounds.Keys keys = bounds.keys(x);
-        List<PathRange> ranges = reverse ? keys.ranges().reversed() : keys.ranges();
+        List<PathRange> ranges = keys.ranges();
         TableReader reader = reader(x);
-        boolean arePoints = keys.points() == uniqueColumns;
-        boolean isPrimary = space == stored.rowSpace();
-        TableReader.Cursor entries = arePoints
-                ? new Lookups(x, reader, space, new RangeStarts(ranges), false)
-                : new Ranges(reader, ranges);
-        if (!isPrimary) {
-            return new Rows(x, new Lookups(x, reader, stored.rowSpace(), entries, true), null, null);
+        boolean backward = order.startsBackward();
+        TableReader.Cursor entries;
+        PathRange divisible = null;
+        if (!order.isUniform()) {
+            entries = new MixedOrderCursor(new IndexEntries(x, reader), ranges, order);
+        } else if (keys.points() == uniqueColumns) {
+            entries = new Lookups(x, reader, space, new RangeStarts(backward ? ranges.reversed() : ranges), false);
+        } else {
+            entries = new Ranges(x, reader, ranges, backward);
+            // Another thread could take a time that is not over yet for a later version.
+            divisible = isPrimary() && ranges.size() == 1 && !backward && asOf == null ? ranges.getFirst() : null;
         }
-        // Another thread could take a time that is not over yet for a later version.
-        boolean isDivisible = !arePoints && ranges.size() == 1 && !reverse && asOf == null;
-        return new Rows(x, entries, isDivisible ? request.parts() : null, isDivisible ? ranges.getFirst().to() : null);
+        return new Rows(x, isPrimary() ? entries : new Lookups(x, reader, stored.rowSpace(), entries, true), skipped,
+                divisible);
+    }
+
+    private SqlFailure damagedIndex() {
+        return SqlState.CORRUPTION
+                .failure("an index of table " + table.name() + " has an entry without a row; run nokv fsck");
+    }
+
+    private final class IndexEntries implements MixedOrderCursor.Entries {
+        private final Execution x;
+        private final TableReader reader;
+        private final TableLayout layout = new TableLayout(table);
+
+        IndexEntries(Execution x, TableReader reader) {
+            this.x = x;
+            this.reader = reader;
+        }
+
+        @Override
+        public TableReader.Cursor scan(List<PathRange> ranges, boolean backward) {
+            return new Ranges(x, reader, ranges, backward);
+        }
+
+        /** Keys cannot be decoded, so this encodes the row's values again. */
+        @Override
+        public byte[] prefix(TableReader.Cursor entry, int columns) {
+            if (columns == 0) {
+                return Bytes.EMPTY;
+            }
+            byte[] row = isPrimary()
+                    ? entry.value()
+                    : reader.get(stored, stored.rowSpace(), TableLayout.rowKeyOf(entry.key(), entry.value()));
+            byte[] prefix = row == null ? null : layout.keyPrefix(Objects.requireNonNull(index), row, columns);
+            if (prefix == null || !Bytes.startsWith(entry.key(), prefix)) {
+                throw damagedIndex();
+            }
+            return prefix;
+        }
     }
 
     /** The decoded rows of a cursor over the key space of the rows. */
-    private final class Rows implements Cursor {
+    final class Rows implements Cursor {
         private final Execution x;
         private final TableReader.Cursor entries;
+        private final Set<ByteBuffer> skipped;
         private final RowMemory.Slot slot;
-        private final byte @Nullable [] end;
+        private final @Nullable PathRange range;
         private @Nullable Consumer<List<Operator>> whenLong;
         private long count;
         private boolean ended;
 
-        /** @param whenLong receives the rest of a long scan, which ends before the key {@code end} */
-        Rows(Execution x, TableReader.Cursor entries, @Nullable Consumer<List<Operator>> whenLong,
-                byte @Nullable [] end) {
+        /** @param range the keys of the scan; null if it cannot be divided between threads */
+        private Rows(Execution x, TableReader.Cursor entries, Set<ByteBuffer> skipped, @Nullable PathRange range) {
             this.x = x;
             this.entries = entries;
+            this.skipped = skipped;
             this.slot = x.rowMemory().newSlot();
-            this.whenLong = whenLong;
-            this.end = end;
+            this.range = range;
+        }
+
+        /** Lets the consumer divide the rest of the scan if it proves long. */
+        Cursor divisible(ReadRequest request) {
+            whenLong = request.parts();
+            return this;
+        }
+
+        /** Returns the key of the current row. */
+        byte[] key() {
+            return entries.key();
         }
 
         @Override
         public Object @Nullable [] next() {
-            ended = ended || !entries.next();
-            if (ended) {
-                return null;
-            }
+            do {
+                ended = ended || !entries.next();
+                if (ended) {
+                    return null;
+                }
+            } while (!skipped.isEmpty() && skipped.contains(ByteBuffer.wrap(entries.key())));
             x.tick();
             byte[] value = entries.value();
-            if (whenLong != null && count++ >= x.longScan()) {
+            if (whenLong != null && range != null && count++ >= x.longScan()) {
                 ended = true;
-                whenLong.accept(parts(reader(x), entries.key(), end));
+                whenLong.accept(
+                        parts(reader(x), entries.key(), range.to()).stream().map(part -> part(part, skipped)).toList());
                 return null;
             }
             slot.set(2L * value.length);
@@ -169,7 +256,7 @@ public final class StoredScan implements StreamingOperator {
     }
 
     /** Divides the keys from {@code first} on evenly, by the eight bytes that follow the prefix which they all have. */
-    private List<Operator> parts(TableReader reader, byte[] first, byte @Nullable [] end) {
+    private List<PathRange> parts(TableReader reader, byte[] first, byte @Nullable [] end) {
         byte[] last;
         try (TableReader.Cursor backwards = reader.scan(stored, space, first, end, true)) {
             last = backwards.next() ? backwards.key() : first;
@@ -177,34 +264,38 @@ public final class StoredScan implements StreamingOperator {
         int shared = Math.max(0, Arrays.mismatch(first, last));
         BigInteger low = new BigInteger(1, Arrays.copyOfRange(first, shared, shared + Long.BYTES));
         BigInteger span = new BigInteger(1, Arrays.copyOfRange(last, shared, shared + Long.BYTES)).subtract(low);
-        List<Operator> parts = new ArrayList<>();
+        List<PathRange> parts = new ArrayList<>();
         byte[] from = first;
         for (int i = 1; i < PARTS; i++) {
             long position = span.multiply(BigInteger.valueOf(i)).divide(BigInteger.valueOf(PARTS)).add(low).longValue();
             byte[] to = ByteBuffer.allocate(shared + Long.BYTES).put(first, 0, shared).putLong(position).array();
             if (Arrays.compareUnsigned(from, to) < 0 && Arrays.compareUnsigned(to, last) <= 0) {
-                parts.add(part(new PathRange(from, to)));
+                parts.add(new PathRange(from, to));
                 from = to;
             }
         }
-        parts.add(part(new PathRange(from, end)));
+        parts.add(new PathRange(from, end));
         return parts;
     }
 
-    private Operator part(PathRange range) {
-        return x -> new Rows(x, new Ranges(reader(x), List.of(range)), null, null);
+    private Operator part(PathRange range, Set<ByteBuffer> skipped) {
+        return x -> new Rows(x, new Ranges(x, reader(x), List.of(range), false), skipped, null);
     }
 
     /** The entries of the index in several ranges. */
     private final class Ranges implements TableReader.Cursor {
+        private final Execution x;
+        private final boolean reverse;
         private final TableReader reader;
         private final List<PathRange> ranges;
         private int opened;
         private TableReader.@Nullable Cursor current;
 
-        Ranges(TableReader reader, List<PathRange> ranges) {
+        Ranges(Execution x, TableReader reader, List<PathRange> ranges, boolean reverse) {
+            this.x = x;
             this.reader = reader;
-            this.ranges = ranges;
+            this.reverse = reverse;
+            this.ranges = reverse ? ranges.reversed() : ranges;
         }
 
         @Override
@@ -217,7 +308,9 @@ public final class StoredScan implements StreamingOperator {
                 PathRange range = ranges.get(opened++);
                 current = reader.scan(stored, space, range.from().length == 0 ? null : range.from(), range.to(),
                         reverse);
+                x.views().addReadCost(ReadCost.request(x));
             }
+            x.views().addReadCost(1);
             return true;
         }
 
@@ -279,7 +372,7 @@ public final class StoredScan implements StreamingOperator {
         private final List<byte[]> keys = new ArrayList<>();
         private List<byte @Nullable []> values = List.of();
         private int position;
-        private int batch = FIRST_BATCH;
+        private int batch = order.keys().isEmpty() ? FIRST_BATCH : 1;
         private boolean exhausted;
 
         /** @param ofIndex whether the source has the entries of an index, whose rows must exist */
@@ -299,9 +392,7 @@ public final class StoredScan implements StreamingOperator {
                     return true;
                 }
                 if (ofIndex) {
-                    throw SqlState.CORRUPTION
-                            .failure(
-                                    "an index of table " + table.name() + " has an entry without a row; run nokv fsck");
+                    throw damagedIndex();
                 }
                 x.tick();
             }
@@ -321,6 +412,7 @@ public final class StoredScan implements StreamingOperator {
                 case 1 -> Collections.singletonList(reader.get(stored, inSpace, keys.getFirst()));
                 default -> reader.multiGet(stored, inSpace, keys);
             };
+            x.views().addReadCost(keys.isEmpty() ? 0 : ReadCost.request(x) + ReadCost.FETCH * (keys.size() - 1L));
             long bytes = 1;
             for (byte[] value : values) {
                 bytes += value == null ? 0 : value.length;

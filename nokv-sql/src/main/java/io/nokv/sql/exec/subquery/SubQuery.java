@@ -80,8 +80,9 @@ public final class SubQuery implements Expr {
     }
 
     private SubQueryAnswer runAndCache(SubQueryMemo memo, RowKey key, Execution x) {
+        long before = x.views().readCost();
         SubQueryAnswer answer = run(plan, collector.get(), x);
-        memo.put(key, answer);
+        memo.put(key, answer, x.views().readCost() - before);
         return answer;
     }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * A subquery whose correlation is a conjunction of equalities, for all outer rows at once: its rows are grouped by the
@@ -20,16 +21,23 @@ public final class SubQueryGroups {
     private final Operator all;
     private final Expr[] keys;
     private final Operator none;
+    private final ToLongFunction<Execution> cost;
 
     /**
      * @param all the inner sides of the equalities, then the subquery's fields
      * @param keys the outer sides, over the outer row
      * @param none the subquery where no row satisfies the equalities
+     * @param cost the {@link io.nokv.sql.exec.ReadCost} of {@code all}, or 0 if any single run is about as expensive
      */
-    public SubQueryGroups(Operator all, List<Expr> keys, Operator none) {
+    public SubQueryGroups(Operator all, List<Expr> keys, Operator none, ToLongFunction<Execution> cost) {
+        this.cost = cost;
         this.all = all;
         this.keys = keys.toArray(Expr[]::new);
         this.none = none;
+    }
+
+    long cost(Execution x) {
+        return cost.applyAsLong(x);
     }
 
     /** What is kept for one execution. */

@@ -23,6 +23,10 @@ final class SubQueryMemo implements Memos.Memo {
     private long bytes;
     private @Nullable SubQueryAnswer withoutArguments;
     private int runs;
+
+    /** The read cost of the single runs so far, and that of one run for all arguments, or -1 until it is needed. */
+    private long singleCost;
+    private long groupsCost = -1;
     private SubQueryGroups.Table groups;
     private boolean tooLarge;
     private @Nullable SpilledRowSet spilled;
@@ -43,7 +47,8 @@ final class SubQueryMemo implements Memos.Memo {
         return arguments.values.length == 0 ? withoutArguments : answers.get(arguments);
     }
 
-    void put(RowKey arguments, SubQueryAnswer answer) {
+    void put(RowKey arguments, SubQueryAnswer answer, long readCost) {
+        singleCost += readCost;
         runs++;
         if (arguments.values.length == 0) {
             budget.remember(answer.weight());
@@ -60,9 +65,10 @@ final class SubQueryMemo implements Memos.Memo {
         }
     }
 
-    /** The answer for the outer row that is set; null when those for all rows need more memory than there is. */
+    /** Returns the result for the current outer row. Returns null while single runs have cost less than one for all rows, or if that exceeds the memory. */
     SubQueryAnswer grouped(SubQueryGroups all, Supplier<SubQueryAnswer.Collector> collector, Execution x) {
-        if (tooLarge) {
+        groupsCost = groupsCost < 0 ? all.cost(x) : groupsCost;
+        if (tooLarge || singleCost < groupsCost) {
             return null;
         }
         if (groups == null) {

@@ -171,21 +171,22 @@ final class ConditionAnalyzer {
 
     private void addRowBound(RexCall call, RowComparison operator, List<Fact> facts) {
         List<RexNode> operands = call.getOperands();
-        int side = operands.getFirst() instanceof RexInputRef ? 0 : 1;
-        if (offset > 0 || !(operands.get(side) instanceof RexInputRef first)) {
-            return;
-        }
+        int side = subjectOf(operands.getFirst()) == null ? 1 : 0;
+        List<Integer> columns = new ArrayList<>();
         List<Expr> values = new ArrayList<>();
-        for (int at = 0; at < operands.size(); at += 2) {
+        for (int at = 0; offset == 0 && at < operands.size(); at += 2) {
+            Subject subject = subjectOf(operands.get(at + side));
             RexNode value = operands.get(at + 1 - side);
-            if (!(operands.get(at + side) instanceof RexInputRef column)
-                    || column.getIndex() != first.getIndex() + values.size() || !isValue(value)
-                    || !areOfOneKind(column, value)) {
+            if (subject == null || subject.attribute() != null || !isValue(value)
+                    || !areOfOneKind(operands.get(at + side), value)) {
                 break;
             }
+            columns.add(subject.column());
             values.add(compile(value));
         }
-        facts.add(new Fact.RowBound(call, operator.isGreater() == (side == 0), first.getIndex(), values));
+        if (!columns.isEmpty()) {
+            facts.add(new Fact.RowBound(call, operator.isGreater() == (side == 0), columns, values));
+        }
     }
 
     /** Adds the union of the ranges of each subject that all branches restrict. */

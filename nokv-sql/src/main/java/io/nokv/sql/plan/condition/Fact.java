@@ -25,11 +25,20 @@ public sealed interface Fact permits Restriction, Fact.TextPattern, Fact.Glob, F
     record Glob(RexNode condition, int column, Expr pattern) implements Fact {}
 
     /**
-     * The condition is a row comparison that bounds adjacent columns, inclusively at least.
+     * The condition is a row comparison that bounds some columns, inclusively at least.
      *
-     * @param values one for each column from {@code firstColumn} on
+     * @param values one for each column
      */
-    record RowBound(RexNode condition, boolean lower, int firstColumn, List<Expr> values) implements Fact {}
+    record RowBound(RexNode condition, boolean lower, List<Integer> columns, List<Expr> values) implements Fact {
+        /** Returns the values of the leading columns that are also the leading columns of a key. */
+        List<Expr> valuesOf(List<Integer> key) {
+            int count = 0;
+            while (count < Math.min(key.size(), columns.size()) && key.get(count).equals(columns.get(count))) {
+                count++;
+            }
+            return values.subList(0, count);
+        }
+    }
 
     /** The condition is an OR. */
     record Disjunction(RexNode condition, List<TableConditions> branches) implements Fact {}

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.type.SqlTypeUtil;
@@ -190,8 +191,8 @@ public final class KeyAccessBuilder {
         List<EntryEdge> edges = new ArrayList<>();
         String shown = access.text().isEmpty() ? "every mount" : access.text();
         for (Fact.RowBound bound : access.residual().facts(Fact.RowBound.class)) {
-            int first = bound.firstColumn();
-            List<Expr> values = bound.values();
+            int first = bound.columns().getFirst();
+            List<Expr> values = bound.valuesOf(IntStream.rangeClosed(first, NAME).boxed().toList());
             if (first <= PARENT && first + values.size() > NAME
                     && edges.stream().noneMatch(other -> other.lower() == bound.lower())) {
                 edges.add(new EntryEdge(bound.lower(), first == MOUNT ? values.getFirst() : null,

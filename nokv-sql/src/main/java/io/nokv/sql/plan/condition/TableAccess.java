@@ -4,23 +4,33 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Index;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.bounds.IndexBounds;
+import io.nokv.sql.exec.bounds.IndexOrder;
 import io.nokv.sql.expr.Expr;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way in which a plan reads a temporary or permanent table. It depends on the definition and the conditions, not on the rows.
+ * One way in which a plan can read a temporary or permanent table. It depends on the definition and the conditions, not on the rows.
  *
  * @param index null for all rows in the order in which they were inserted
  * @param parts the restrictions of the index's leading columns
  * @param points the number of parts that are lists of single values. At most one range follows them
+ * @param rowBounds the row comparisons among the conditions
  */
-public record TableAccess(TableDefinition table, @Nullable Index index, List<List<Restriction>> parts, int points) {
+public record TableAccess(TableDefinition table, @Nullable Index index, List<List<Restriction>> parts, int points,
+        List<Fact.RowBound> rowBounds) {
+    /** Each row of a union is tested against the earlier branches, so their number is limited. */
+    private static final int MAX_BRANCHES = 64;
+
     /** The assumed size of a table. With it, a join looks up the table's rows in the namespace. */
     private static final double TABLE_ROWS = 1_000;
 
@@ -30,34 +40,58 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
     private static final Comparator<TableAccess> SELECTIVITY = Comparator.comparing(TableAccess::isLookup)
             .thenComparingDouble(access -> access.isLookup() ? -access.combinations() : 0)
             .thenComparingInt(TableAccess::points).thenComparingInt(access -> access.parts.size())
+            .thenComparingInt(access -> access.edges().stream().mapToInt(edge -> edge.values().size()).sum())
             .thenComparing(TableAccess::isPrimary);
 
-    /** The direction in which a scan returns rows in a wanted order. */
-    public enum Direction {
-        FORWARD, BACKWARD, NONE
+    /** Returns the access that reads all rows. */
+    public static TableAccess whole(TableDefinition table) {
+        return new TableAccess(table, table.isTemporary() ? null : table.primaryKey(), List.of(), 0, List.of());
     }
 
-    /**
-     * Returns the best access for some conditions. A temporary table has only lookups of one whole unique key.
-     *
-     * @param order the wanted order, over the table's columns; null for any
-     * @param isLimited whether the consumer probably stops after a few rows
-     */
-    public static TableAccess choose(TableDefinition table, TableConditions conditions, @Nullable RowOrder order,
-            boolean isLimited) {
-        TableAccess all = new TableAccess(table, table.isTemporary() ? null : table.primaryKey(), List.of(), 0);
-        List<TableAccess> candidates = Stream
-                .concat(Stream.of(all), table.indexes().stream().map(index -> of(table, index, conditions)))
-                .filter(access -> !table.isTemporary() || access.index == null || access.isSingleRow()).toList();
-        TableAccess best = candidates.stream().max(SELECTIVITY).orElseThrow();
-        if (order == null || best.isLookup() || best.direction(order) != Direction.NONE) {
-            return best;
+    /** Returns an access for each index, the most promising first. A temporary table has only lookups of one whole unique key. */
+    public static List<TableAccess> all(TableDefinition table, TableConditions conditions) {
+        return Stream
+                .concat(Stream.of(whole(table)), table.indexes().stream().map(index -> of(table, index, conditions)))
+                .filter(access -> !table.isTemporary() || access.index == null || access.isSingleRow())
+                .sorted(SELECTIVITY.reversed()).toList();
+    }
+
+    /** Returns those of {@link #all} that may read the fewest rows. Only the data can decide between them. */
+    public static List<TableAccess> candidates(List<TableAccess> all) {
+        if (all.getFirst().isLookup()) {
+            return List.of(all.getFirst());
         }
-        // Reading through a secondary index costs more than a sort, unless it ends early or is needed anyway.
-        return candidates.stream().filter(access -> access.direction(order) != Direction.NONE)
-                .filter(access -> access.points == best.points
-                        && (isLimited || (access.parts.size() == best.parts.size() && !access.parts.isEmpty())))
-                .max(SELECTIVITY).orElse(best);
+        List<TableAccess> candidates = new ArrayList<>();
+        for (TableAccess access : all) {
+            if (candidates.stream().noneMatch(earlier -> earlier.covers(access))) {
+                candidates.add(access);
+            }
+        }
+        return candidates;
+    }
+
+    /** Returns the candidates of each branch of an OR, or an empty list if a branch has no index. */
+    public static List<List<TableAccess>> ofBranches(TableDefinition table, TableConditions conditions,
+            Fact.Disjunction or) {
+        if (or.branches().size() > MAX_BRANCHES) {
+            return List.of();
+        }
+        TableConditions others = conditions.filter(each -> !each.isA(SqlKind.OR));
+        List<List<TableAccess>> branches = new ArrayList<>();
+        for (TableConditions branch : or.branches()) {
+            List<TableAccess> bounded = all(table, branch.and(others)).stream()
+                    .filter(access -> !Collections.disjoint(access.used(), branch.all())).toList();
+            if (bounded.isEmpty()) {
+                return List.of();
+            }
+            branches.add(candidates(bounded));
+        }
+        return branches;
+    }
+
+    /** Returns whether this access is bounded by every restriction that bounds another. */
+    public boolean covers(TableAccess other) {
+        return parts.containsAll(other.parts);
     }
 
     private static TableAccess of(TableDefinition table, Index index, TableConditions conditions) {
@@ -75,7 +109,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
             }
             points++;
         }
-        return new TableAccess(table, index, List.copyOf(parts), points);
+        return new TableAccess(table, index, List.copyOf(parts), points, conditions.facts(Fact.RowBound.class));
     }
 
     private static boolean isEveryValue(Restriction restriction) {
@@ -130,20 +164,49 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
                 : Stream.concat(index.columns().stream(), primaryKey.columns().stream()).distinct().toList();
     }
 
-    /** Returns the direction that returns the rows in an order over the table's columns. */
-    public Direction direction(RowOrder order) {
+    /** Returns the scan order that yields an order over the table's columns, or null if there is none. */
+    public @Nullable IndexOrder order(RowOrder wanted) {
         ImmutableBitSet single = single();
-        List<Integer> columns = orderedColumns().stream().filter(column -> !single.get(column)).toList();
-        List<RowOrder.Key> keys = order.keys().stream().filter(key -> !single.get(key.field())).toList();
-        boolean descending = !keys.isEmpty() && keys.getFirst().descending();
-        for (int i = 0; i < keys.size(); i++) {
-            RowOrder.Key key = keys.get(i);
-            if (i == columns.size() || key.field() != columns.get(i) || key.descending() != descending
-                    || (key.nullsFirst() != descending && table.columns().get(key.field()).nullable())) {
-                return Direction.NONE;
+        List<Integer> columns = orderedColumns();
+        List<RowOrder.Key> keys = new ArrayList<>();
+        int position = 0;
+        for (RowOrder.Key key : wanted.keys()) {
+            if (single.get(key.field())) {
+                continue;
             }
+            while (position < columns.size() && single.get(columns.get(position))) {
+                position++;
+            }
+            if (position == columns.size() && position > 0 && table.primaryKey() != null) {
+                // The primary key has broken all ties.
+                break;
+            }
+            if (position == columns.size() || columns.get(position) != key.field()) {
+                return null;
+            }
+            // A scan cannot turn within the primary key at the end of a secondary index.
+            if (!keys.isEmpty() && keys.getLast().descending() != key.descending()
+                    && keys.getLast().field() >= Objects.requireNonNull(index).columns().size()) {
+                return null;
+            }
+            keys.add(new RowOrder.Key(position++, key.descending(),
+                    table.columns().get(key.field()).nullable() ? key.nullsFirst() : key.descending()));
         }
-        return descending ? Direction.BACKWARD : Direction.FORWARD;
+        return new IndexOrder(keys);
+    }
+
+    /** Returns the row comparisons that start at the column with a range. */
+    private List<IndexBounds.Edge> edges() {
+        if (index == null || parts.size() == points) {
+            return List.of();
+        }
+        Index primaryKey = table.primaryKey();
+        List<Integer> key = Stream.concat(index.columns().stream().skip(points),
+                index.unique() || primaryKey == null ? Stream.empty() : primaryKey.columns().stream()).toList();
+        return rowBounds.stream().filter(bound -> RexUtil.isDeterministic(bound.condition()))
+                .map(bound -> new IndexBounds.Edge(points, bound.lower(),
+                        key.stream().map(column -> table.columns().get(column).id()).toList(), bound.valuesOf(key)))
+                .toList();
     }
 
     public IndexBounds bounds() {
@@ -152,7 +215,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
             bounds.add(new IndexBounds.Part(table.columns().get(part.getFirst().subject().column()).id(),
                     part.stream().map(Restriction::range).toList(), bounds.size() < points));
         }
-        return new IndexBounds(List.copyOf(bounds));
+        return new IndexBounds(List.copyOf(bounds), edges());
     }
 
     /** Returns the values of the key of a {@linkplain #isSingleRow single row}. */

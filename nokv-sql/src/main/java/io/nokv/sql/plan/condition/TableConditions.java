@@ -66,6 +66,14 @@ public final class TableConditions {
                 facts);
     }
 
+    /** Returns these conditions, followed by others on the same table. */
+    TableConditions and(TableConditions others) {
+        IdentityHashMap<RexNode, List<Fact>> both = new IdentityHashMap<>(facts);
+        both.putAll(others.facts);
+        return new TableConditions(rowType, Stream.concat(conditions.stream(), others.conditions.stream()).toList(),
+                both);
+    }
+
     /** Returns the facts of one kind, in the order of their conditions. */
     public <T extends Fact> List<T> facts(Class<T> kind) {
         return conditions.stream().flatMap(condition -> facts.getOrDefault(condition, List.of()).stream())

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.type.RelDataType;
@@ -50,9 +51,30 @@ final class HashKeys {
         return keys;
     }
 
+    /** Returns all equalities as keys, whether they compare columns or expressions. */
+    static HashKeys ofAll(List<RexNode> conditions, int width) {
+        HashKeys keys = new HashKeys(conditions, width);
+        keys.take(HashKeys::areHashable);
+        keys.computed = !Stream.concat(keys.left.stream(), keys.right.stream()).allMatch(RexInputRef.class::isInstance);
+        return keys;
+    }
+
+    /** Returns whether a hash table can decide the equality of two expressions. */
+    static boolean areHashable(RexNode a, RexNode b) {
+        return (a instanceof RexInputRef && b instanceof RexInputRef) || hashAlike(a, b);
+    }
+
+    boolean isKey(RexNode condition) {
+        return !rest.contains(condition);
+    }
+
     /** Returns the conditions of a join. USING casts both sides of a text column to their common type, which would hide the columns from every key. */
     static List<RexNode> conditionsOf(Join join) {
-        List<RexNode> conditions = RelOptUtil.conjunctions(join.getCondition());
+        return conditionsOf(join.getCondition());
+    }
+
+    static List<RexNode> conditionsOf(RexNode conjunction) {
+        List<RexNode> conditions = RelOptUtil.conjunctions(conjunction);
         conditions.replaceAll(condition -> condition instanceof RexCall call && call.isA(SqlKind.EQUALS)
                 ? call.clone(call.getType(), call.getOperands().stream().map(HashKeys::withoutWidening).toList())
                 : condition);

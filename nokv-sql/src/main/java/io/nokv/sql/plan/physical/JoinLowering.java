@@ -4,7 +4,6 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.join.HashJoin;
-import io.nokv.sql.exec.join.JoinChoice;
 import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.exec.join.LookupJoin;
 import io.nokv.sql.exec.join.NestedJoin;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
@@ -46,15 +44,12 @@ import org.apache.calcite.util.ImmutableBitSet;
 /**
  * Joins. Inner joins of several inputs are ordered greedily: first the input with the fewest rows, then again and again
  * the one that the rows so far can look up most cheaply, else the smallest by hashing. Outer, semi and anti joins keep
- * their sides.
+ * their sides. {@link JoinGraphLowering} plans the joins of permanent tables, and takes its single steps from here.
  */
 final class JoinLowering {
     /** What one lookup or one scan of a prefix costs, in rows read. */
     private static final double LOOKUP_COST = 3;
     private static final double PREFIX_COST = 20;
-
-    /** An estimate up to this one follows from a key, and not from an assumed table size. */
-    private static final double MAX_CERTAIN_ROWS = 2;
 
     private final Lowering lowering;
     /** The fields of the join that it, or anybody above, looks at; null: all. */
@@ -193,10 +188,7 @@ final class JoinLowering {
                 }
             }
             int offset = current.fields();
-            current = open.size() == inputs.size() - 1
-                    ? bySize(inputs.get(first).rel, current, inputs.get(bestStep.input).rel, alone.get(bestStep.input),
-                            bestStep)
-                    : bestStep.node;
+            current = bestStep.node;
             place(position, inputs.get(bestStep.input), offset);
             open.remove((Integer) bestStep.input);
             conditions.removeAll(bestStep.used);
@@ -222,7 +214,7 @@ final class JoinLowering {
         inputs.add(new Input(rel, offset));
     }
 
-    private record Step(int input, PlanNode node, double cost, List<RexNode> used, List<RexNode> conditions) {}
+    private record Step(int input, PlanNode node, double cost, List<RexNode> used) {}
 
     private Step step(PlanNode current, int[] position, Input input, PlanNode alone, int index,
             List<RexNode> conditions) {
@@ -241,79 +233,37 @@ final class JoinLowering {
         }
         Choice choice = choose(current, input.rel, alone, JoinKind.INNER, here);
         boolean connected = !here.isEmpty();
-        return new Step(index, choice.node, connected ? choice.cost : 1e18 + choice.cost, used, here);
-    }
-
-    /** Returns the first step of an inner join. If it joins a permanent table, each execution chooses the side that drives it. */
-    private PlanNode bySize(RelNode leftRel, PlanNode left, RelNode rightRel, PlanNode right, Step step) {
-        if (left.rows() <= MAX_CERTAIN_ROWS || left.ordering().requested()) {
-            return step.node;
-        }
-        int leftWidth = left.fields();
-        int rightWidth = right.fields();
-        List<RexNode> swapped = step.conditions.stream()
-                .map(condition -> shift(condition, i -> i < leftWidth ? i + rightWidth : i - leftWidth)).toList();
-        int[] source = IntStream.range(0, leftWidth + rightWidth)
-                .map(i -> i < leftWidth ? i + rightWidth : i - leftWidth).toArray();
-        Side first = new Side(leftRel, left, step.conditions, node -> node);
-        Side second = new Side(rightRel, right, swapped, node -> fields(node, source, step.node.type()));
-        PlanNode choice = bySize(first, second);
-        choice = choice == null ? bySize(second, first) : choice;
-        return choice == null ? step.node : choice;
-    }
-
-    /**
-     * One input of an inner join.
-     *
-     * @param conditions those of the join, if this input is its left side
-     * @param restore puts the fields of such a join into their original order
-     */
-    private record Side(RelNode rel, PlanNode alone, List<RexNode> conditions, UnaryOperator<PlanNode> restore) {}
-
-    /** Returns null unless {@code table} is a permanent table whose rows can look up those of {@code other}. */
-    private PlanNode bySize(Side table, Side other) {
-        LeafQuery ofTable = LeafQuery.ofUserTable(table.rel);
-        Choice fromTable = JoinSizes.isPermanent(ofTable) ? lookup(table, other) : null;
-        Operator extent = fromTable == null ? null : JoinSizes.extent(other.rel, lowering.leaves());
-        HashKeys keys = HashKeys.of(table.conditions, table.alone.fields(), false);
-        if (extent == null || keys.isEmpty()) {
-            return null;
-        }
-        Choice fromOther = lookup(other, table);
-        List<PlanNode> plans = new ArrayList<>(List.of(table.restore.apply(fromTable.node),
-                table.restore.apply(hash(table.alone, other.alone, JoinKind.INNER, keys, null, true).node)));
-        if (fromOther != null) {
-            plans.add(1, other.restore.apply(fromOther.node));
-        }
-        return new PlanNode("JoinChoice", "by the number of rows", plans, plans.getFirst().type(),
-                plans.getFirst().rows(), RowOrdering.NONE,
-                new JoinChoice(new TableLowering(ofTable, false).extent(), extent, plans.getFirst().operator(),
-                        fromOther == null ? null : plans.get(1).operator(), plans.getLast().operator()));
-    }
-
-    /** Returns the inner join in which each row of one side looks up the other, or null if that has no key for it. */
-    private Choice lookup(Side from, Side to) {
-        if (!from.conditions.stream().allMatch(RexUtil::isDeterministic)) {
-            return null;
-        }
-        LeafQuery query = lowering.leaves().queryOf(to.rel);
-        if (query != null && query.leaf() instanceof LeafQuery.TableLeaf leaf) {
-            return lookup(from.alone, query, leaf, JoinKind.INNER, from.conditions);
-        }
-        LeafQuery table = LeafQuery.ofUserTable(to.rel);
-        return table == null ? null : byIndex(from.alone, table, JoinKind.INNER, from.conditions);
+        return new Step(index, choice.node, connected ? choice.cost : 1e18 + choice.cost, used);
     }
 
     // ---- one join ---------------------------------------------------------------------------------------------
 
-    private record Choice(PlanNode node, double cost) {}
+    record Choice(PlanNode node, double cost) {}
 
-    private Choice choose(PlanNode left, RelNode right, PlanNode alone, JoinKind kind,
-            List<RexNode> conditions) {
+    /** Returns the join in which each left row looks up the right side, or null if that has no key for it. */
+    Choice lookup(PlanNode left, RelNode right, PlanNode alone, JoinKind kind, List<RexNode> conditions) {
+        LeafQuery query = lowering.leaves().queryOf(right);
+        if (query != null && query.leaf() instanceof LeafQuery.TableLeaf leaf) {
+            return lookup(left, query, leaf, kind, conditions);
+        }
+        LeafQuery table = LeafQuery.ofUserTable(right);
+        if (!TableLowering.isPermanent(table)) {
+            return table == null ? null : byIndex(left, table, kind, conditions);
+        }
+        PlanNode node = new TableJoinLowering(lowering, left, table, conditions).plan(alone, kind);
+        return node == null ? null : new Choice(node, left.rows() * LOOKUP_COST);
+    }
+
+    /** Returns the best join with the given sides. {@code alone} is the plan of the right side without the join's conditions. */
+    Choice choose(PlanNode left, RelNode right, PlanNode alone, JoinKind kind, List<RexNode> conditions) {
         HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
         boolean mayLookUp = kind != JoinKind.FULL && !lowering.isPlain()
                 && conditions.stream().allMatch(RexUtil::isDeterministic);
         LeafQuery table = mayLookUp ? LeafQuery.ofUserTable(right) : null;
+        if (TableLowering.isPermanent(table)) {
+            Choice lookup = lookup(left, right, alone, kind, conditions);
+            return lookup != null ? lookup : hash(left, alone, kind, HashKeys.ofAll(conditions, left.fields()), null);
+        }
         if (table != null) {
             Choice lookup = byIndex(left, table, kind, conditions);
             Choice hash = hash(left, alone, kind, keys, lookup == null ? null : byHashKeys(left, table, keys));
@@ -340,7 +290,7 @@ final class JoinLowering {
         return new Choice(node, left.rows() * Math.max(LOOKUP_COST, access.rows()));
     }
 
-    /** Returns the lookups in a temporary or permanent table, or null unless an index has all keys. */
+    /** Returns the lookups in a temporary table, or null unless an index has all keys. */
     private HashLookup byHashKeys(PlanNode left, LeafQuery table, HashKeys keys) {
         LeafQuery probe = withOuter(left, table, keys.ofColumns(), 0);
         TableAccess access = new TableLowering(probe, false).access();
@@ -528,7 +478,7 @@ final class JoinLowering {
     }
 
     /** Returns the query with the conditions of a join added, in which the left fields are those of the outer row in {@code slot}. */
-    private static LeafQuery withOuter(PlanNode left, LeafQuery query, List<RexNode> conditions, int slot) {
+    static LeafQuery withOuter(PlanNode left, LeafQuery query, List<RexNode> conditions, int slot) {
         LeafQuery.Leaf leaf = query.leaf();
         int width = left.fields();
         List<RexNode> own = new ArrayList<>(query.conditions());
@@ -548,11 +498,7 @@ final class JoinLowering {
 
     /** @param lookup null: none */
     private Choice hash(PlanNode left, PlanNode right, JoinKind kind, HashKeys keys, HashLookup lookup) {
-        return hash(left, right, kind, keys, lookup, false);
-    }
 
-    private Choice hash(PlanNode left, PlanNode right, JoinKind kind, HashKeys keys, HashLookup lookup,
-            boolean leftIsLarger) {
         List<String> names = new ArrayList<>(left.type().getFieldNames());
         names.addAll(right.type().getFieldNames());
         HashJoin.Keys compiled = keys.compiled();
@@ -562,7 +508,7 @@ final class JoinLowering {
                 checked, kind != JoinKind.FULL && left.ordering().mustBeKept());
         Operator join = new Spilling(
                 new HashJoin(left.operator(), right.operator(), lookup == null ? null : lookup.lookup,
-                        compiled, left.fields(), right.fields(), kind, checked, leftIsLarger),
+                        compiled, left.fields(), right.fields(), kind, checked, false),
                 external);
         String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + keys.shown(ExprText.of(names))
                 + (lookup == null ? "" : lookup.shown);
@@ -605,7 +551,7 @@ final class JoinLowering {
         });
     }
 
-    private static RexNode shift(RexNode node, java.util.function.IntUnaryOperator to) {
+    static RexNode shift(RexNode node, java.util.function.IntUnaryOperator to) {
         return node.accept(new RexShuttle() {
             @Override
             public RexNode visitInputRef(RexInputRef ref) {

@@ -183,7 +183,7 @@ public final class Lowering implements SubPlan.Planner {
     /** Lowers the input of a locking clause, which probably stops after {@code fetch} rows. */
     PlanNode lowerCandidates(RelNode rel, RexNode fetch) {
         if (rel instanceof LogicalSort sort && fetch != null) {
-            PlanNode sorted = sortedTable(sort, true);
+            PlanNode sorted = sortedTables(sort, RowGoal.of(order(sort.getCollation()), null, fetch).unbound());
             if (sorted != null) {
                 return sorted;
             }
@@ -210,11 +210,13 @@ public final class Lowering implements SubPlan.Planner {
             case LogicalProject project -> project(project);
             case LogicalFilter filter -> filter(filter, plain ? null : needed);
             case LogicalSort sort -> {
-                PlanNode sorted = sortedTable(sort, sort.fetch != null);
+                PlanNode sorted = sort.fetch instanceof SortedChoice
+                        ? null
+                        : sortedTables(sort, RowGoal.of(order(sort.getCollation()), sort.offset, sort.fetch));
                 yield sorted != null ? sorted : sort(sort, lower(sort.getInput()));
             }
             case LogicalAggregate aggregate -> aggregate(aggregate);
-            case LogicalJoin join -> new JoinLowering(this).lower(join, plain ? null : needed);
+            case LogicalJoin join -> join(join, plain ? null : needed);
             case Lateral lateral -> lateral(lateral, needed);
             case LogicalUnion union -> union(union);
             case LogicalIntersect intersect -> setOperation(intersect, "Intersect");
@@ -245,6 +247,10 @@ public final class Lowering implements SubPlan.Planner {
     }
 
     private PlanNode aggregate(LogicalAggregate aggregate) {
+        PlanNode extremes = plain ? null : ExtremeLowering.input(aggregate);
+        if (extremes != null) {
+            return AggregateLowering.lower(aggregate, extremes);
+        }
         long rows = minRows.getOrDefault(aggregate, 1L);
         Supplier<PlanNode> fromRows = () -> AggregateLowering.lower(aggregate,
                 lower(aggregate.getInput(), AggregateLowering.needed(aggregate)), rows);
@@ -312,14 +318,29 @@ public final class Lowering implements SubPlan.Planner {
         return new RowOrder(keys);
     }
 
-    /** Returns the plan of a sort of a temporary or permanent table, which may read an index in order. Returns null for other inputs. */
-    private PlanNode sortedTable(LogicalSort sort, boolean isLimited) {
-        LeafQuery query = LeafQuery.ofUserTable(sort.getInput());
-        if (query == null || sort.fetch instanceof SortedChoice || sort.getCollation().getKeys().isEmpty()) {
+    /** Returns the plan of a sort or limit of users' tables, which may read an index in order. Returns null for other inputs. */
+    private PlanNode sortedTables(LogicalSort sort, RowGoal goal) {
+        if (sort.fetch instanceof SortedChoice) {
             return null;
         }
-        TableLowering table = new TableLowering(query, plain, order(sort.getCollation()), isLimited);
-        return sort(sort, table.plan(), table.isOrdered());
+        LeafQuery query = LeafQuery.ofUserTable(sort.getInput());
+        if (query != null) {
+            TableLowering table = new TableLowering(query, plain, goal);
+            return sort(sort, table.plan(), table.isOrdered());
+        }
+        JoinGraph graph = plain || !goal.isLimited() ? null : JoinGraph.of(sort.getInput());
+        if (graph == null) {
+            return null;
+        }
+        JoinGraphLowering join = new JoinGraphLowering(this, graph, null, goal);
+        return sort(sort, join.plan(), join.isOrdered());
+    }
+
+    private PlanNode join(LogicalJoin join, ImmutableBitSet needed) {
+        JoinGraph graph = plain ? null : JoinGraph.of(join);
+        return graph == null
+                ? new JoinLowering(this).lower(join, needed)
+                : new JoinGraphLowering(this, graph, needed, RowGoal.ALL).plan();
     }
 
     PlanNode sort(LogicalSort sort, PlanNode input) {

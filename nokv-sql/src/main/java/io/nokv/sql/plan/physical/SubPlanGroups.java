@@ -2,11 +2,14 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.scan.TableRead;
 import io.nokv.sql.exec.subquery.SubQueryGroups;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.plan.rel.ExprText;
+import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.Uncorrelated;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +44,9 @@ record SubPlanGroups(PlanNode plan, SubQueryGroups groups) {
 
     /** Null when single runs are better, or the only way. */
     static SubPlanGroups of(RelNode subQuery, int slot, PlanNode single, Lowering lowering) {
-        if (reads(single) < CHEAP_ROWS) {
+        // The size of a permanent table is known only when the plan runs.
+        boolean isMeasured = readsOnlyPermanentTables(subQuery);
+        if (!isMeasured && reads(single) < CHEAP_ROWS) {
             return null;
         }
         List<LogicalProject> above = new ArrayList<>();
@@ -109,7 +114,18 @@ record SubPlanGroups(PlanNode plan, SubQueryGroups groups) {
                     all.rows(), RowOrdering.NONE, RowOperators.project(all.operator(), expressions));
             none = RowOperators.project(none, ExprCompiler.plain().compileAll(project.getProjects()));
         }
-        return new SubPlanGroups(all, new SubQueryGroups(all.operator(), outer, none));
+        List<TableRead> tables = !isMeasured
+                ? List.of()
+                : JoinGraph.permanentTables(rows.rel()).stream()
+                        .map(table -> new TableLowering(table, true).reads().getLast()).toList();
+        return new SubPlanGroups(all, new SubQueryGroups(all.operator(), outer, none,
+                x -> ReadCost.HASH * tables.stream().mapToLong(table -> table.count(x, 0)).sum()));
+    }
+
+    private static boolean readsOnlyPermanentTables(RelNode rel) {
+        return rel.getInputs().isEmpty()
+                ? TableLowering.isPermanent(LeafQuery.ofUserTable(rel))
+                : rel.getInputs().stream().allMatch(SubPlanGroups::readsOnlyPermanentTables);
     }
 
     private static RelDataType type(Lowering lowering, RelDataType from, ImmutableBitSet keys, RelDataType fields) {
@@ -140,6 +156,7 @@ record SubPlanGroups(PlanNode plan, SubQueryGroups groups) {
     }
 
     private static boolean hasLoop(PlanNode node) {
-        return node.name().equals("LoopJoin") || node.inputs().stream().anyMatch(SubPlanGroups::hasLoop);
+        return node.name().equals("LoopJoin") || node.detail().equals(JoinGraphLowering.WITH_LOOP)
+                || node.inputs().stream().anyMatch(SubPlanGroups::hasLoop);
     }
 }

@@ -2,21 +2,29 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.bounds.IndexOrder;
+import io.nokv.sql.exec.scan.AdaptiveScan;
+import io.nokv.sql.exec.scan.IndexUnion;
 import io.nokv.sql.exec.scan.StoredScan;
+import io.nokv.sql.exec.scan.TableRead;
 import io.nokv.sql.exec.scan.TempScan;
+import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.plan.condition.Fact;
 import io.nokv.sql.plan.condition.TableAccess;
-import io.nokv.sql.plan.condition.TableAccess.Direction;
 import io.nokv.sql.plan.condition.TableConditions;
-import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LeafQuery;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
-import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -24,103 +32,203 @@ import org.jspecify.annotations.Nullable;
 final class TableLowering {
     private final LeafQuery query;
     private final LeafQuery.UserTableLeaf leaf;
+    private final TableDefinition table;
+    private final RowGoal goal;
+
+    /** The columns that are decoded; null for all. */
+    private final @Nullable BitSet wanted;
+
+    /** The preferred access, and the order in which it meets the goal, if it does. */
     private final TableAccess access;
-    private final Direction direction;
+    private final @Nullable IndexOrder order;
+
+    /** The other accesses that may read fewer rows. */
+    private final List<TableAccess> rivals;
+    private final List<Union> unions = new ArrayList<>();
+
+    private record Union(RexNode condition, List<List<TableAccess>> branches) {}
 
     /** Plans a query of a {@link LeafQuery.UserTableLeaf} whose rows may come in any order. */
     TableLowering(LeafQuery query, boolean plain) {
-        this(query, plain, null, false);
+        this(query, plain, RowGoal.ALL);
     }
 
-    /**
-     * @param plain whether to read all rows, whatever the conditions are
-     * @param order the wanted order of the result, or null
-     * @param isLimited whether the consumer probably stops after a few rows
-     */
-    TableLowering(LeafQuery query, boolean plain, @Nullable RowOrder order, boolean isLimited) {
+    /** @param plain whether to read all rows, whatever the conditions are */
+    TableLowering(LeafQuery query, boolean plain, RowGoal ofResult) {
         this.query = query;
         this.leaf = (LeafQuery.UserTableLeaf) query.leaf();
-        RowOrder ofColumns = plain || order == null ? null : overColumns(order);
-        this.access = TableAccess.choose(leaf.relation().table(), plain
+        this.table = leaf.relation().table();
+        this.goal = plain ? RowGoal.ALL : ofResult.below(query.projects());
+        ImmutableBitSet result = query.projects() == null
+                ? query.needed()
+                : RelOptUtil.InputFinder.bits(query.projects(), null);
+        this.wanted = result == null
+                ? null
+                : result.union(RelOptUtil.InputFinder.bits(query.conditions(), null)).toBitSet();
+        TableConditions conditions = plain
                 ? TableConditions.opaque(leaf.rowType(), query.conditions())
-                : TableConditions.analyze(leaf.rowType(), query.conditions(), 0), ofColumns, isLimited);
-        this.direction = ofColumns == null ? Direction.NONE : access.direction(ofColumns);
+                : TableConditions.analyze(leaf.rowType(), query.conditions(), 0);
+        List<TableAccess> all = TableAccess.all(table, conditions);
+        // An index on the joined column comes first, because any other would read the same rows for each outer row.
+        List<TableAccess> candidates = TableAccess.candidates(all).stream()
+                .sorted(Comparator.comparing(each -> !isCorrelated(each.used()))).toList();
+        boolean isDeterministic = query.conditions().stream().allMatch(RexUtil::isDeterministic);
+        if (isPermanent(query) && isDeterministic && !all.getFirst().isLookup()) {
+            conditions.facts(Fact.Disjunction.class).stream()
+                    .filter(or -> RelOptUtil.InputFinder.bits(or.condition()).cardinality() > 1)
+                    .map(or -> new Union(or.condition(), TableAccess.ofBranches(table, conditions, or)))
+                    .filter(union -> !union.branches.isEmpty()).forEach(unions::add);
+        }
+        TableAccess ordered = ordered(all, candidates, goal, isDeterministic, !unions.isEmpty());
+        TableAccess preferred = ordered == null ? candidates.getFirst() : ordered;
+        this.access = preferred;
+        this.order = ordered == null ? null : ordered.order(goal.order());
+        this.rivals = preferred.isLookup()
+                ? List.of()
+                : candidates.stream().filter(each -> !preferred.covers(each)).toList();
     }
 
-    /** Returns null if the order has a computed field. */
-    private @Nullable RowOrder overColumns(RowOrder order) {
-        if (query.projects() == null) {
-            return order;
+    /** Returns the access that should supply the order of a goal, or null if a sort is better. */
+    private static @Nullable TableAccess ordered(List<TableAccess> all, List<TableAccess> candidates, RowGoal goal,
+            boolean maySwitch, boolean hasUnions) {
+        if (!goal.hasOrder()) {
+            return null;
         }
-        List<RowOrder.Key> keys = new ArrayList<>();
-        for (RowOrder.Key key : order.keys()) {
-            if (!(query.projects().get(key.field()) instanceof RexInputRef column)) {
-                return null;
+        for (TableAccess each : all.getFirst().isLookup() ? candidates : all) {
+            IndexOrder order = each.order(goal.order());
+            boolean isNarrowest = !hasUnions && candidates.stream().allMatch(each::covers);
+            // Reading through a secondary index costs more than a sort, unless it ends early or is needed anyway.
+            if (order != null && (goal.isLimited() && !each.isLookup()
+                    ? isNarrowest || maySwitch
+                    : isNarrowest && order.isUniform() && (each.isPrimary() || !each.parts().isEmpty()))) {
+                return each;
             }
-            keys.add(new RowOrder.Key(column.getIndex(), key.descending(), key.nullsFirst()));
         }
-        return new RowOrder(keys);
+        return null;
     }
 
+    /** Returns whether a query reads the stored rows of a permanent table. */
+    static boolean isPermanent(@Nullable LeafQuery query) {
+        return query != null && query.leaf() instanceof LeafQuery.UserTableLeaf leaf
+                && !leaf.relation().table().isTemporary() && leaf.relation().form() != TableDefinition.Form.CURRENT;
+    }
+
+    private static boolean isCorrelated(List<RexNode> conditions) {
+        return OuterValue.isIn(conditions.toArray(RexNode[]::new));
+    }
+
+    /** Returns the preferred access. */
     TableAccess access() {
         return access;
     }
 
-    /** Returns whether the plan returns its rows in the wanted order. */
+    /** Returns the conditions that bound any of the alternative reads. */
+    List<RexNode> bounding() {
+        return Stream.concat(Stream.concat(Stream.of(access), rivals.stream()).flatMap(each -> each.used().stream()),
+                unions.stream().map(Union::condition)).distinct().toList();
+    }
+
+    /** Returns whether the plan returns its rows in the order of the goal. */
     boolean isOrdered() {
-        return direction != Direction.NONE;
+        return order != null;
+    }
+
+    private boolean hasRivals() {
+        return isPermanent(query) && (!rivals.isEmpty() || !unions.isEmpty());
     }
 
     PlanNode plan() {
-        ImmutableBitSet result = query.projects() == null
-                ? query.needed()
-                : RelOptUtil.InputFinder.bits(query.projects(), null);
         List<RexNode> conditions = query.conditions();
-        PlanNode node = scan(result == null
-                ? null
-                : result.union(RelOptUtil.InputFinder.bits(conditions, null)).toBitSet());
-        if (!conditions.isEmpty()) {
-            String shown = ExprText.of(leaf.rowType().getFieldNames()).all(conditions, " and ");
-            node = Lowering.filter(node, conditions.size() == 1 ? shown : "(" + shown + ")",
-                    LeafShape.conjunction(conditions, ExprCompiler.plain()));
+        PlanNode node = isPermanent(query) ? permanent() : temporary();
+        if (!conditions.isEmpty() && !(isOrdered() && hasRivals())) {
+            node = Lowering.filter(node, conditions.size() == 1 ? shown(conditions) : "(" + shown(conditions) + ")",
+                    compile(conditions));
         }
         return query.projects() == null ? node : Lowering.project(node, query.projects(), query.type());
     }
 
-    /** Returns the scan of a permanent table that reads the rows of the access, but none of their columns. */
-    StoredScan extent() {
-        return storedScan(new BitSet());
+    private PlanNode temporary() {
+        TableDefinition.Index index = table.isTemporary() ? access.index() : null;
+        TempScan.Key key = index == null ? null : new TempScan.Key(table.uniqueIndexes().indexOf(index), access.key());
+        return node(index == null ? "TempScan" : "TempLookup",
+                table.name() + (index == null ? "" : " using " + index.name()),
+                RowOrdering.NONE, new TempScan(leaf.relation(), wanted, key));
     }
 
-    private StoredScan storedScan(@Nullable BitSet wanted) {
-        return new StoredScan(leaf.relation(), wanted, access.index(), access.bounds(), direction == Direction.BACKWARD,
+    private PlanNode permanent() {
+        IndexOrder direction = Objects.requireNonNullElse(order, IndexOrder.FORWARD);
+        StoredScan scan = scan(access, direction);
+        boolean usesIndex = access.index() != null && (!access.parts().isEmpty() || isOrdered());
+        String name = access.isLookup() ? "TableLookup" : usesIndex || hasRivals() ? "TableIndexScan" : "TableScan";
+        List<String> ways = new ArrayList<>();
+        if (usesIndex) {
+            ways.add(shown(access)
+                    + (!direction.isUniform() ? " in mixed order" : direction.startsBackward() ? " backward" : ""));
+        }
+        rivals.forEach(each -> ways.add(shown(each)));
+        unions.forEach(union -> ways.add(union.branches.stream()
+                .map(branch -> branch.stream().map(this::shown).collect(Collectors.joining(" or ")))
+                .collect(Collectors.joining(", ", "union(", ")"))));
+        String detail = table.name() + (ways.isEmpty() ? "" : " using " + String.join(" or ", ways))
+                + (leaf.asOf() == null ? "" : " as of " + shown(List.of(leaf.asOf())));
+        if (isOrdered() && hasRivals()) {
+            return node(name, detail + " filter(" + shown(query.conditions()) + ")", RowOrdering.NONE,
+                    new AdaptiveScan(scan, Stream.concat(Stream.of(scan), rivalReads()).toList(), true, true,
+                            new AdaptiveScan.Sorted(compile(query.conditions()), goal::sort)));
+        }
+        if (hasRivals() || !(isOrdered() || access.isPrimary() || access.isLookup())) {
+            return node(name, detail, RowOrdering.NONE,
+                    new AdaptiveScan(scan, reads(scan), hasRivals(), goal.isLimited() && !goal.hasOrder(), null));
+        }
+        List<Integer> ascending = direction.startsBackward() || !direction.isUniform()
+                ? List.of()
+                : access.orderedColumns().stream().takeWhile(column -> !table.columns().get(column).nullable())
+                        .toList();
+        return node(name, detail, new RowOrdering(ascending, ImmutableBitSet.of()), scan);
+    }
+
+    /** Returns all ways to read a permanent table. The last is the scan of all rows. */
+    List<TableRead> reads() {
+        return reads(scan(access, IndexOrder.FORWARD));
+    }
+
+    private List<TableRead> reads(StoredScan preferred) {
+        List<TableRead> reads = rivalReads().collect(Collectors.toCollection(ArrayList::new));
+        if (access.parts().isEmpty()) {
+            reads.add(preferred);
+        } else {
+            reads.addFirst(preferred);
+            reads.add(scan(TableAccess.whole(table), IndexOrder.FORWARD));
+        }
+        return reads;
+    }
+
+    private Stream<TableRead> rivalReads() {
+        return Stream.concat(rivals.stream().map(each -> scan(each, IndexOrder.FORWARD)),
+                unions.stream().map(union -> new IndexUnion(union.branches.stream().map(this::branch).toList())));
+    }
+
+    private IndexUnion.Branch branch(List<TableAccess> candidates) {
+        return new IndexUnion.Branch(candidates.stream().map(each -> scan(each, IndexOrder.FORWARD)).toList(),
+                compile(candidates.stream().flatMap(each -> each.used().stream()).distinct().toList()));
+    }
+
+    private StoredScan scan(TableAccess through, IndexOrder direction) {
+        return new StoredScan(leaf.relation(), wanted, through.index(), through.bounds(), direction,
                 leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf()));
     }
 
-    private PlanNode scan(@Nullable BitSet wanted) {
-        TableDefinition table = access.table();
-        TableDefinition.Index index = access.index();
-        if (table.isTemporary() || leaf.relation().form() == TableDefinition.Form.CURRENT) {
-            TempScan.Key key = index == null || !table.isTemporary()
-                    ? null
-                    : new TempScan.Key(table.uniqueIndexes().indexOf(index), access.key());
-            return node(key == null ? "TempScan" : "TempLookup",
-                    table.name() + (key == null || index == null ? "" : " using " + index.name()), RowOrdering.NONE,
-                    new TempScan(leaf.relation(), wanted, key));
-        }
-        ExprText text = ExprText.of(leaf.rowType().getFieldNames());
-        boolean usesIndex = !access.parts().isEmpty() || isOrdered();
-        String detail = table.name() + (index != null && usesIndex ? " using " + index.name() : "")
-                + (access.parts().isEmpty() ? "" : " key[" + text.all(access.used(), " and ") + "]")
-                + (direction == Direction.BACKWARD ? " backward" : "")
-                + (leaf.asOf() == null ? "" : " as of " + text.of(leaf.asOf()));
-        RowOrdering ordering = new RowOrdering(direction == Direction.BACKWARD
-                ? List.of()
-                : access.orderedColumns().stream().takeWhile(column -> !table.columns().get(column).nullable())
-                        .toList(),
-                ImmutableBitSet.of());
-        return node(access.isLookup() ? "TableLookup" : index != null && usesIndex ? "TableIndexScan" : "TableScan",
-                detail, ordering, storedScan(wanted));
+    private static Expr compile(List<RexNode> conditions) {
+        return LeafShape.conjunction(conditions, ExprCompiler.plain());
+    }
+
+    private String shown(TableAccess each) {
+        return Objects.requireNonNull(each.index()).name()
+                + (each.parts().isEmpty() ? "" : " key[" + shown(each.used()) + "]");
+    }
+
+    private String shown(List<RexNode> conditions) {
+        return LeafLowering.text(query).all(conditions, " and ");
     }
 
     private PlanNode node(String name, String detail, RowOrdering ordering, Operator operator) {

@@ -57,6 +57,12 @@ final class SubQueryJoins extends RelHomogeneousShuttle {
                 : rest.isEmpty() ? input : LogicalFilter.create(input, RexUtil.composeConjunction(rex, rest));
     }
 
+    private static boolean isPermanentTable(RelNode rel) {
+        LeafQuery query = LeafQuery.ofUserTable(rel);
+        return query != null && query.leaf() instanceof LeafQuery.UserTableLeaf leaf
+                && !leaf.relation().table().isTemporary();
+    }
+
     /** Null when the term is no subquery, or one that is better or only right as an expression. */
     private RelNode join(RelNode left, RexNode term) {
         boolean negated = term.getKind() == SqlKind.NOT;
@@ -74,7 +80,7 @@ final class SubQueryJoins extends RelHomogeneousShuttle {
         }
         // Without correlation EXISTS is one question for all rows. With it, a plan of several tables may find a few rows by
         // key where the join would read all of them.
-        if (right.conditions().isEmpty() ? !in : LeafQuery.of(right.rel()) == null) {
+        if (right.conditions().isEmpty() ? !in : LeafQuery.of(right.rel()) == null && !isPermanentTable(right.rel())) {
             return null;
         }
         int width = left.getRowType().getFieldCount();

@@ -1,0 +1,130 @@
+package io.nokv.sql.exec.join;
+
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MeasuredOperator;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadCost;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
+import io.nokv.sql.exec.scan.TableRead;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A join that looks up each left row in a permanent table, until the lookups have cost as much as hashing the table would. It then hashes the table
+ * for the remaining rows. So it needs no estimate of its left side, and stays within a constant factor of the better method. Keeps the left order.
+ *
+ * @param lookups joins some left rows by lookups
+ * @param reads the ways in which {@code hashed} can read the table
+ * @param external joins some left rows on disk
+ */
+public record AdaptiveJoin(Operator left, UnaryOperator<Operator> lookups, List<TableRead> reads, HashJoin hashed,
+        UnaryOperator<Operator> external) implements StreamingOperator {
+    /** The cost of the lookups at which the table is first counted. */
+    private static final long FIRST_COUNT = 512;
+
+    /** A join on disk costs about this many scans of its table. */
+    private static final int EXTERNAL_FACTOR = 32;
+
+    /** The progress of one thread. */
+    private static final class Progress {
+        private long cost;
+        private long nextCount = FIRST_COUNT;
+        private boolean isTooLarge;
+        private volatile @Nullable JoinTable table;
+    }
+
+    @Override
+    public Cursor open(Execution x, ReadRequest request) {
+        Progress own = new Progress();
+        Progress helper = new Progress();
+        return new Running(left.open(x, request.ordered().through(
+                part -> in -> new Running(part.open(in), in, in.isPart() && own.table == null ? helper : own))), x,
+                own);
+    }
+
+    private final class Running implements Cursor {
+        private final Cursor input;
+        private final Execution x;
+        private final Progress progress;
+        private Cursor joined;
+        private boolean looksUp;
+
+        /** Whether the lookups have ended before the left side. */
+        private boolean switches;
+
+        /** The execution's read cost when the current lookup started or resumed. */
+        private long mark;
+
+        Running(Cursor input, Execution x, Progress progress) {
+            this.input = input;
+            this.x = x;
+            this.progress = progress;
+            JoinTable table = progress.table;
+            this.looksUp = table == null;
+            this.joined = table == null
+                    ? lookups.apply(_ -> new LookedUpRows()).open(x)
+                    : hashed.probe(table, input, x);
+        }
+
+        @Override
+        public Object @Nullable [] next() {
+            if (!looksUp) {
+                return joined.next();
+            }
+            mark = x.views().readCost();
+            Object[] row = joined.next();
+            progress.cost += x.views().readCost() - mark;
+            if (row != null || !switches) {
+                return row;
+            }
+            looksUp = false;
+            joined.close();
+            JoinTable table = progress.table;
+            MeasuredOperator.record(table == null ? "lookup, merge" : "lookup, hash", x);
+            joined = table == null ? external.apply(_ -> input).open(x) : hashed.probe(table, input, x);
+            return joined.next();
+        }
+
+        private boolean shouldSwitch() {
+            if (progress.cost < progress.nextCount) {
+                return false;
+            }
+            progress.nextCount = progress.cost + progress.cost / 2;
+            if (TableRead.firstWithin(reads, progress.cost / (progress.isTooLarge ? EXTERNAL_FACTOR : ReadCost.HASH),
+                    x) == null) {
+                return false;
+            }
+            if (progress.isTooLarge) {
+                return true;
+            }
+            progress.table = hashed.tryBuild(x);
+            progress.isTooLarge = progress.table == null;
+            return !progress.isTooLarge;
+        }
+
+        @Override
+        public void close() {
+            looksUp = false;
+            joined.close();
+            input.close();
+        }
+
+        /** The left rows before the switch. */
+        private final class LookedUpRows implements Cursor {
+            @Override
+            public Object @Nullable [] next() {
+                progress.cost += x.views().readCost() - mark;
+                switches = looksUp && shouldSwitch();
+                Object[] row = switches ? null : input.next();
+                mark = x.views().readCost();
+                return row;
+            }
+
+            @Override
+            public void close() {}
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.nokv.sql.exec.scan;
+
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MeasuredOperator;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadCost;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.StreamingOperator;
+import io.nokv.sql.expr.Expr;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A scan of a permanent table that chooses its index while it runs. It starts with the preferred index. Each time that its cost has quadrupled, it
+ * counts the entries of every alternative up to that cost, and switches to one that ends there. So a consumer that stops early never pays for a long
+ * count. The scan stores the keys of the rows that it has returned, and skips them after a switch.
+ *
+ * @param reads all alternatives, including the preferred one
+ * @param countsFirst whether to count before the first row, because another index may have very few entries
+ * @param isLimited whether the consumer probably stops after a few rows
+ * @param sorted null if the rows may come in any order
+ */
+public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean countsFirst, boolean isLimited,
+        @Nullable Sorted sorted) implements StreamingOperator {
+    /** A read of this cost is taken without regard to the others. */
+    static final long SMALL_COST = 32 * (1 + ReadCost.FETCH);
+
+    /** The choice becomes final when the stored keys reach this size. */
+    private static final int MAX_KEY_BYTES = 32 << 10;
+    private static final int KEY_OVERHEAD_BYTES = 96;
+    private static final int GROWTH = 4;
+
+    /**
+     * The parts of a scan whose preferred index supplies an order.
+     *
+     * @param filter the conditions, which the scan applies itself, so that it stores only the keys of matching rows
+     * @param sort brings the rows of another index into the order
+     */
+    public record Sorted(Expr filter, UnaryOperator<Operator> sort) {}
+
+    @Override
+    public Cursor open(Execution x, ReadRequest request) {
+        TableRead small = countsFirst ? TableRead.firstWithin(reads, SMALL_COST, x) : null;
+        return small == null ? new Undecided(x, request) : rest(small, Set.of(), x).open(x, request);
+    }
+
+    private Operator rest(TableRead read, Set<ByteBuffer> returned, Execution x) {
+        MeasuredOperator.record(read.label(), x);
+        if (sorted == null) {
+            return read.without(returned);
+        }
+        Operator matching = RowOperators.filter(read.without(returned), sorted.filter);
+        return read.equals(preferred) ? matching : sorted.sort.apply(matching);
+    }
+
+    private final class Undecided implements Cursor {
+        private final Execution x;
+        private final ReadRequest request;
+        private final StoredScan.Rows rows;
+        private final List<ByteBuffer> returned = new ArrayList<>();
+        private long keyBytes;
+        private long cost;
+        private long nextCount = countsFirst ? GROWTH * SMALL_COST : Long.MAX_VALUE;
+        private @Nullable Cursor decided;
+
+        Undecided(Execution x, ReadRequest request) {
+            this.x = x;
+            this.request = request;
+            this.rows = preferred.rows(x, Set.of());
+            if (countsFirst) {
+                MeasuredOperator.record(preferred.label(), x);
+            }
+        }
+
+        @Override
+        public Object @Nullable [] next() {
+            while (decided == null) {
+                TableRead chosen = choose();
+                if (chosen != null) {
+                    decided = continueWith(chosen);
+                    continue;
+                }
+                Object[] row = rows.next();
+                if (row == null) {
+                    return null;
+                }
+                cost += preferred.rowCost();
+                if (sorted == null || sorted.filter.holds(row, x)) {
+                    returned.add(ByteBuffer.wrap(rows.key()));
+                    keyBytes += KEY_OVERHEAD_BYTES + returned.getLast().capacity();
+                    return row;
+                }
+            }
+            return decided.next();
+        }
+
+        private @Nullable TableRead choose() {
+            if (keyBytes >= MAX_KEY_BYTES) {
+                return isLimited && (sorted != null || !countsFirst)
+                        ? preferred
+                        : TableRead.cheapest(reads, GROWTH * cost, x);
+            }
+            if (cost < nextCount) {
+                return null;
+            }
+            nextCount *= GROWTH;
+            return TableRead.firstWithin(reads, GROWTH * cost, x);
+        }
+
+        private Cursor continueWith(TableRead chosen) {
+            if (chosen.equals(preferred)) {
+                return sorted == null ? rows.divisible(request) : RowOperators.filter(_ -> rows, sorted.filter).open(x);
+            }
+            rows.close();
+            return rest(chosen, new HashSet<>(returned), x).open(x, request);
+        }
+
+        @Override
+        public void close() {
+            (decided == null ? rows : decided).close();
+            decided = Cursor.empty();
+        }
+    }
+}
