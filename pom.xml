@@ -109,6 +109,7 @@
     <re2j.version>1.9</re2j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <duckdb.version>1.5.6.0</duckdb.version>
+    <tpch.version>1.4</tpch.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <schemacrawler.version>17.9.0</schemacrawler.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -203,6 +204,7 @@
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
+      <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${h2.version}</version></dependency>
       <!-- Hardwood reads Parquet. Apache Parquet writes it, through the classes that need no Hadoop. -->

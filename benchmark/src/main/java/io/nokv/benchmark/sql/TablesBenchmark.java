@@ -1,12 +1,14 @@
 package io.nokv.benchmark.sql;
 
+import static io.nokv.benchmark.sql.TableCommands.copy;
+import static io.nokv.benchmark.sql.TableCommands.execute;
+
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -15,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,22 +28,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
-import org.postgresql.PGConnection;
-import org.postgresql.copy.CopyIn;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Loads, reads and joins a table of bounding boxes in NoKV and in PostgreSQL. Both are reached with PostgreSQL's driver, and sync each commit. */
-@Command(name = "tables", mixinStandardHelpOptions = true, sortOptions = false, description = "COPY, lookups, single inserts and a join with files on a permanent table, beside PostgreSQL.")
+/** Loads, queries and changes tables in NoKV and in PostgreSQL. Both are reached with PostgreSQL's driver, and sync each commit. */
+@Command(name = "tables", mixinStandardHelpOptions = true, sortOptions = false, description = "Loads, lookups, inserts, queries, TPC-H and pgbench on permanent tables, beside PostgreSQL.")
 public final class TablesBenchmark implements Callable<Integer> {
     private static final int BOXES_PER_FILE = 50;
     private static final int FILES_PER_DIRECTORY = 1_000;
     private static final int USUAL_ROWS = 1_000_000;
     private static final int LARGE_ROWS = 10_000_000;
     private static final int JOIN_ROUNDS = 5;
-    private static final int CHUNK_CHARS = 1 << 16;
+    
     private static final String BOXES = "CREATE TABLE boxes (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL,"
             + " x int, y int, score double precision)";
     private static final String JOIN = "SELECT count(*), sum(f.size) FROM boxes b JOIN files f ON f.path = b.path";
@@ -56,13 +56,34 @@ public final class TablesBenchmark implements Callable<Integer> {
     /** One result in rows or requests per second. */
     private record Rate(String work, double perSecond) {}
 
+    private record Results(List<Rate> rates, List<QueryTiming> queries) {}
+
+    private enum Part {
+        LOAD, INSERTS, QUERIES, TPCH, PGBENCH
+    }
+
+    @Option(names = "--parts", split = ",", defaultValue = "load,inserts,queries,tpch,pgbench", description = "The parts to run (default: ${DEFAULT-VALUE}).")
+    private List<Part> parts = new ArrayList<>();
+
+    @Option(names = "--scale", description = "Scale factor of TPC-H (default: ${DEFAULT-VALUE}).")
+    private double scale = 0.1;
+
+    @Option(names = "--pgbench-scale", description = "Scale factor of pgbench (default: ${DEFAULT-VALUE}).")
+    private int pgbenchScale = 10;
+
+    @Option(names = "--query-millis", description = "Time for which each query is repeated, including its warm-up (default: ${DEFAULT-VALUE}).")
+    private int queryMillis = 2_000;
+
+    @Option(names = "--timeout", description = "Seconds after which a query is canceled (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 20;
+
     @Option(names = "--rows", description = "Rows of the table, 50 for each file (default: 1000000, or 10000000 with --small-memory).")
     private int rows;
 
-    @Option(names = "--clients", description = "Connections for lookups and single inserts (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--clients", description = "Connections for lookups, single inserts and pgbench (default: ${DEFAULT-VALUE}).")
     private int clients = 16;
 
-    @Option(names = "--seconds", description = "Duration of the lookups and of the single inserts, after an equal warm-up (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Duration of the lookups, the single inserts and pgbench, after an equal warm-up (default: ${DEFAULT-VALUE}).")
     private int seconds = 10;
 
     @Option(names = "--small-memory", description = "Instead of comparing, load, index and join the rows in a server with --memory 512M.")
@@ -87,7 +108,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     private void runInSmallMemory() throws IOException, SQLException {
         try (ServerProcess nokv = ServerProcess.start(NokvProgram.launcher(NokvProgram.ownLauncher(), ""),
                 directory.resolve("nokv"), "--memory", "512M"); Connection connection = nokv.connect()) {
-            createFiles(connection, rows, false);
+            createFiles(connection, rows);
             System.out.println("| work | seconds |\n|---|---|");
             for (Rate rate : load(connection, rows)) {
                 System.out.printf(Locale.ROOT, "| %s | %.1f |%n", rate.work, rows / rate.perSecond);
@@ -97,15 +118,26 @@ public final class TablesBenchmark implements Callable<Integer> {
     }
 
     private void compare() throws IOException, SQLException, InterruptedException, ExecutionException {
-        List<Rate> ours;
-        List<Rate> theirs;
-        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")),
-                directory.resolve("nokv"))) {
-            ours = measure(nokv::connect, false, () -> Quiet.await(() -> nokv.cpuTime().toNanos()));
+        Results ours;
+        Results theirs;
+        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"), "--postgres-mode")) {
+            ours = measure(nokv::connect, "postgresql://benchmark@" + nokv.addresses().get("postgres") + "/default",
+                    () -> Quiet.await(() -> nokv.cpuTime().toNanos()));
         }
-        try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE)) {
-            theirs = measure(() -> postgres.connect(Map.of()), true, () -> {});
+        try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
+                Connection connection = postgres.connect(Map.of())) {
+            execute(connection, "CREATE TABLE files (path text PRIMARY KEY, size bigint)");
+            theirs = measure(() -> postgres.connect(Map.of()), "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {});
         }
+        if (!ours.rates.isEmpty()) {
+            report(ours.rates, theirs.rates);
+        }
+        if (!ours.queries.isEmpty()) {
+            QueryTiming.report(ours.queries, theirs.queries);
+        }
+    }
+
+    private static void report(List<Rate> ours, List<Rate> theirs) {
         System.out.println("| work | NoKV | PostgreSQL | ratio |\n|---|---|---|---|");
         for (int i = 0; i < ours.size(); i++) {
             System.out.printf(Locale.ROOT, "| %s | %,.0f/s | %,.0f/s | %.2f |%n", ours.get(i).work,
@@ -114,18 +146,51 @@ public final class TablesBenchmark implements Callable<Integer> {
     }
 
     /** @param settle waits for the background work that follows a load or a drop, which corresponds to PostgreSQL's VACUUM */
-    private List<Rate> measure(Database database, boolean isPostgres, Runnable settle)
-            throws SQLException, InterruptedException, ExecutionException {
+    private Results measure(Database database, String uri, Runnable settle)
+            throws SQLException, InterruptedException, ExecutionException, IOException {
+        List<Rate> rates = new ArrayList<>();
+        if (parts.contains(Part.LOAD)) {
+            rates.addAll(loadAndRead(database, settle));
+        }
+        if (parts.contains(Part.INSERTS)) {
+            rates.add(insert(database));
+        }
+        List<QueryTiming> queries = parts.contains(Part.QUERIES) || parts.contains(Part.TPCH) ? query(database, settle) : List.of();
+        if (parts.contains(Part.PGBENCH)) {
+            rates.add(new Rate("pgbench -c" + clients, Pgbench.measure(uri, pgbenchScale, clients, seconds, settle)));
+        }
+        return new Results(rates, queries);
+    }
+
+    private List<QueryTiming> query(Database database, Runnable settle) throws SQLException, IOException {
+        try (Connection connection = database.connect()) {
+            Map<String, String> queries = new LinkedHashMap<>();
+            if (parts.contains(Part.TPCH)) {
+                queries.putAll(TpchQueries.load(connection, scale));
+            }
+            if (parts.contains(Part.QUERIES)) {
+                queries.putAll(AnnotationQueries.load(connection));
+            }
+            execute(connection, "VACUUM ANALYZE");
+            execute(connection, "SET statement_timeout = '" + timeoutSeconds + "s'");
+            settle.run();
+            List<QueryTiming> timings = new ArrayList<>();
+            for (Map.Entry<String, String> query : queries.entrySet()) {
+                timings.add(QueryTiming.measure(connection, query.getKey(), query.getValue(), queryMillis));
+            }
+            return timings;
+        }
+    }
+
+    private List<Rate> loadAndRead(Database database, Runnable settle) throws SQLException, InterruptedException, ExecutionException {
         List<Rate> rates = new ArrayList<>();
         try (Connection connection = database.connect()) {
-            createFiles(connection, rows, isPostgres);
+            createFiles(connection, rows);
             load(connection, rows / 4);
             execute(connection, "DROP TABLE boxes");
             settle.run();
             rates.addAll(load(connection, rows));
-            if (isPostgres) {
-                execute(connection, "VACUUM ANALYZE");
-            }
+            execute(connection, "VACUUM ANALYZE");
             settle.run();
             double[] times = new double[JOIN_ROUNDS];
             for (int i = 0; i < JOIN_ROUNDS; i++) {
@@ -147,8 +212,17 @@ public final class TablesBenchmark implements Callable<Integer> {
                         }
                     }
                 }));
+        return rates;
+    }
+
+    private Rate insert(Database database) throws SQLException, InterruptedException, ExecutionException {
+        if (!parts.contains(Part.LOAD)) {
+            try (Connection connection = database.connect()) {
+                load(connection, 0);
+            }
+        }
         AtomicLong next = new AtomicLong(rows);
-        rates.add(repeat("single inserts", database, "INSERT INTO boxes VALUES (?, ?, 'cat', ?, ?, ?)",
+        return repeat("single inserts", database, "INSERT INTO boxes VALUES (?, ?, 'cat', ?, ?, ?)",
                 (statement, random) -> {
                     long id = next.getAndIncrement();
                     statement.setLong(1, id);
@@ -157,18 +231,14 @@ public final class TablesBenchmark implements Callable<Integer> {
                     statement.setInt(4, random.nextInt(1_000));
                     statement.setDouble(5, random.nextDouble());
                     statement.executeUpdate();
-                }));
-        return rates;
+                });
     }
 
     private static String path(long file) {
         return "/images/" + file / FILES_PER_DIRECTORY + "/" + file + ".jpg";
     }
 
-    private static void createFiles(Connection connection, int count, boolean isPostgres) throws SQLException {
-        if (isPostgres) {
-            execute(connection, "CREATE TABLE files (path text PRIMARY KEY, size bigint)");
-        }
+    private static void createFiles(Connection connection, int count) throws SQLException {
         copy(connection, "files (path, size)", Math.ceilDiv(count, BOXES_PER_FILE), file -> path(file) + "\t" + file);
     }
 
@@ -183,21 +253,6 @@ public final class TablesBenchmark implements Callable<Integer> {
         execute(connection, "CREATE INDEX ON boxes (path)");
         return List.of(new Rate("COPY", 1e9 * count / (loaded - start)),
                 new Rate("CREATE INDEX", 1e9 * count / (System.nanoTime() - loaded)));
-    }
-
-    private static void copy(Connection connection, String target, int count, LongFunction<String> line)
-            throws SQLException {
-        CopyIn copy = connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY " + target + " FROM STDIN");
-        StringBuilder chunk = new StringBuilder();
-        for (long i = 0; i < count; i++) {
-            chunk.append(line.apply(i)).append('\n');
-            if (chunk.length() >= CHUNK_CHARS || i == count - 1) {
-                byte[] bytes = chunk.toString().getBytes(StandardCharsets.UTF_8);
-                copy.writeToCopy(bytes, 0, bytes.length);
-                chunk.setLength(0);
-            }
-        }
-        copy.endCopy();
     }
 
     /** Runs the join, checks its result, and returns its seconds. */
@@ -236,11 +291,5 @@ public final class TablesBenchmark implements Callable<Integer> {
             }
         }
         return new Rate(work, (double) total / seconds);
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
     }
 }

@@ -28,7 +28,8 @@ final class TablePlansTest {
     private static final int BOXES = Tier.size(12_000, 40_000);
     private static final String PATH = "'/d1/47'";
     private static final AtomicLong READS = new AtomicLong();
-    private static final SqlUnderTest SQL = new SqlUnderTest(NamespaceUnderTest.open(ports -> new CountingStore(TestStore.KV.open(ports))));
+    private static final SqlUnderTest SQL = new SqlUnderTest(
+            NamespaceUnderTest.open(ports -> new CountingStore(TestStore.KV.open(ports))));
 
     @BeforeAll
     static void fill() {
@@ -37,7 +38,10 @@ final class TablePlansTest {
             for (String column : table.equals("boxes") ? List.of("class", "path") : List.of("path", "class")) {
                 SQL.update("CREATE INDEX ON " + table + " (" + column + ")");
             }
-            SQL.update("INSERT INTO " + table + " SELECT n, '/d' || n / 800 || '/' || n / 20, n % 4, n FROM generate_series(0, ?) n", BOXES - 1);
+            SQL.update(
+                    "INSERT INTO " + table
+                            + " SELECT n, '/d' || n / 800 || '/' || n / 20, n % 4, n FROM generate_series(0, ?) n",
+                    BOXES - 1);
         }
         SQL.update("INSERT INTO files (path) SELECT DISTINCT path FROM boxes");
         SQL.update("CREATE TABLE classes (id int PRIMARY KEY, name text)");
@@ -95,10 +99,12 @@ final class TablePlansTest {
 
     @Test
     void theFilesOfOneDirectoryDriveAJoin() {
-        check(2_500, 800, "SELECT count(c.name) FROM %s WHERE b.class = c.id AND b.path = f.path AND f.path LIKE '/d1/%'",
+        check(2_500, 800,
+                "SELECT count(c.name) FROM %s WHERE b.class = c.id AND b.path = f.path AND f.path LIKE '/d1/%'",
                 "boxes b", "classes c", "files f");
-        check(2_500, 800, "SELECT count(c.name) FROM boxes b LEFT JOIN classes c ON b.class = c.id JOIN files f USING (path)"
-                + " WHERE f.path LIKE '/d1/%'");
+        check(2_500, 800,
+                "SELECT count(c.name) FROM boxes b LEFT JOIN classes c ON b.class = c.id JOIN files f USING (path)"
+                        + " WHERE f.path LIKE '/d1/%'");
     }
 
     @Test
@@ -117,15 +123,19 @@ final class TablePlansTest {
     @Test
     void aRowComparisonSeeksToItsKey() {
         check(10, 9005, "SELECT id FROM boxes WHERE (class, id) > (1, 9001) ORDER BY class, id LIMIT 1");
-        check(10, 997, "SELECT id FROM jobs WHERE state = 'ready' AND (priority, id) < (1, 1000) ORDER BY priority DESC, id DESC LIMIT 1");
+        check(10, 997,
+                "SELECT id FROM jobs WHERE state = 'ready' AND (priority, id) < (1, 1000) ORDER BY priority DESC, id DESC LIMIT 1");
     }
 
     @Test
     void aLimitAboveAJoinEndsItsScan() {
         String newest = (BOXES - 1) + "|c3";
-        check(30, newest, "SELECT b.id, name FROM %s WHERE class = c.id ORDER BY b.id DESC LIMIT 10", "boxes b", "classes c");
-        check(30, newest, "SELECT b.id, name FROM boxes b LEFT JOIN classes c ON class = c.id ORDER BY b.id DESC LIMIT 10");
-        check(200, 959, "SELECT b.id FROM %s WHERE b.path = o.path AND o.id = 940 ORDER BY b.id DESC LIMIT 10", "boxes b", "boxes o");
+        check(30, newest, "SELECT b.id, name FROM %s WHERE class = c.id ORDER BY b.id DESC LIMIT 10", "boxes b",
+                "classes c");
+        check(30, newest,
+                "SELECT b.id, name FROM boxes b LEFT JOIN classes c ON class = c.id ORDER BY b.id DESC LIMIT 10");
+        check(200, 959, "SELECT b.id FROM %s WHERE b.path = o.path AND o.id = 940 ORDER BY b.id DESC LIMIT 10",
+                "boxes b", "boxes o");
     }
 
     @Test
@@ -151,14 +161,16 @@ final class TablePlansTest {
         check(linear, BOXES, "SELECT count(b.id) FROM boxes a LEFT JOIN boxes b ON a.class = b.class AND a.x = b.x");
         check(linear, BOXES - 4, "SELECT count(*) FROM boxes a JOIN boxes b ON a.class = b.class AND a.x + 4 = b.x");
         check(linear, 500, "SELECT sum((SELECT count(*) FROM boxes WHERE class = 1 AND x = j.id)) FROM jobs j");
-        check(linear, 1_500, "SELECT count(*) FROM jobs j WHERE NOT EXISTS (SELECT 1 FROM boxes WHERE class = 1 AND x = j.id)");
+        check(linear, 1_500,
+                "SELECT count(*) FROM jobs j WHERE NOT EXISTS (SELECT 1 FROM boxes WHERE class = 1 AND x = j.id)");
     }
 
     @Test
     void joinsOnRangesAndDisjunctionsUseIndexes() {
         check(9_000, 6_000, "SELECT count(*) FROM %s WHERE b.id BETWEEN j.id AND j.id + 2", "jobs j", "boxes b");
         check(9_000, 2_000, "SELECT count(*) FROM jobs j LEFT JOIN boxes b ON b.id = j.id OR b.path = j.state");
-        check(600, 3, "SELECT count(*) FROM %s WHERE (b.id = j.id AND j.id < 9 AND class = 1) OR (b.id = j.id AND j.id = 10 AND class = 2)",
+        check(600, 3,
+                "SELECT count(*) FROM %s WHERE (b.id = j.id AND j.id < 9 AND class = 1) OR (b.id = j.id AND j.id = 10 AND class = 2)",
                 "jobs j", "boxes b");
     }
 
@@ -179,16 +191,19 @@ final class TablePlansTest {
 
         /** Default methods are not forwarded, so every key passes through one of the counted methods. */
         private static <T> T counting(Class<T> type, T target) {
-            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, arguments) -> {
-                Object result = method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, arguments) : method.invoke(target, arguments);
-                READS.addAndGet(switch (method.getName()) {
-                    case "get" -> 1;
-                    case "multiGet" -> ((List<?>) result).size();
-                    case "next" -> (Boolean) result ? 1 : 0;
-                    default -> 0;
-                });
-                return result instanceof View.Rows rows ? counting(View.Rows.class, rows) : result;
-            }));
+            return type.cast(
+                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, arguments) -> {
+                        Object result = method.isDefault()
+                                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                                : method.invoke(target, arguments);
+                        READS.addAndGet(switch (method.getName()) {
+                            case "get" -> 1;
+                            case "multiGet" -> ((List<?>) result).size();
+                            case "next" -> (Boolean) result ? 1 : 0;
+                            default -> 0;
+                        });
+                        return result instanceof View.Rows rows ? counting(View.Rows.class, rows) : result;
+                    }));
         }
     }
 }

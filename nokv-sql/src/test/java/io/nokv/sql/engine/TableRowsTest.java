@@ -239,8 +239,10 @@ final class TableRowsTest {
         assertEquals(1L, SQL.value(join + "'/few/%'"));
         SQL.update("UPDATE jobs SET n = f.inode FROM files f WHERE f.path = tag");
         SQL.update("CREATE INDEX ON jobs (n)");
-        assertEquals("scan files, lookup jobs", joinThatRan("SELECT id FROM files JOIN jobs ON n = inode WHERE path LIKE '/few/%'"));
-        assertEquals("scan jobs, lookup files", joinThatRan("SELECT path FROM files JOIN jobs ON n = inode WHERE id < 9"));
+        assertEquals("scan files, lookup jobs",
+                joinThatRan("SELECT id FROM files JOIN jobs ON n = inode WHERE path LIKE '/few/%'"));
+        assertEquals("scan jobs, lookup files",
+                joinThatRan("SELECT path FROM files JOIN jobs ON n = inode WHERE id < 9"));
     }
 
     @Test
