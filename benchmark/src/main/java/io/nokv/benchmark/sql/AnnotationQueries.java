@@ -21,7 +21,8 @@ final class AnnotationQueries {
 
     /** Creates and fills the tables, and returns the queries by name. */
     static Map<String, String> load(Connection connection) throws SQLException {
-        for (String sql : List.of("CREATE TABLE annotations (id bigint PRIMARY KEY, path text NOT NULL, class int NOT NULL, x int)",
+        for (String sql : List.of(
+                "CREATE TABLE annotations (id bigint PRIMARY KEY, path text NOT NULL, class int NOT NULL, x int)",
                 "CREATE INDEX ON annotations (class)", "CREATE INDEX ON annotations (path)",
                 "CREATE TABLE classes (id int PRIMARY KEY, name text)",
                 "CREATE TABLE jobs (id bigint PRIMARY KEY, state text, priority int)",
@@ -29,7 +30,8 @@ final class AnnotationQueries {
             TableCommands.execute(connection, sql);
         }
         TableCommands.copy(connection, "files (path, size)", ROWS / ROWS_PER_FILE, file -> path(file) + "\t" + file);
-        TableCommands.copy(connection, "annotations", ROWS, id -> id + "\t" + path(id / ROWS_PER_FILE) + "\t" + id % CLASSES + "\t" + id % 640);
+        TableCommands.copy(connection, "annotations", ROWS,
+                id -> id + "\t" + path(id / ROWS_PER_FILE) + "\t" + id % CLASSES + "\t" + id % 640);
         TableCommands.copy(connection, "classes", CLASSES, id -> id + "\tclass" + id);
         TableCommands.copy(connection, "jobs", ROWS, id -> id + (id % 2 == 0 ? "\tready\t" : "\tdone\t") + id % 7);
         String ofFile = "path = '" + path(47) + "'";
@@ -38,11 +40,13 @@ final class AnnotationQueries {
         queries.put("two indexed conditions", "SELECT id, x FROM annotations WHERE " + ofFile + " AND class = 1");
         queries.put("files without a class", "SELECT count(*) FROM files f WHERE " + inDirectory
                 + " AND NOT EXISTS (SELECT 1 FROM annotations a WHERE a.path = f.path AND class = 1)");
-        queries.put("join for one directory", "SELECT c.name, count(*), sum(f.size) FROM annotations a JOIN classes c ON c.id = a.class"
-                + " JOIN files f ON f.path = a.path WHERE " + inDirectory + " GROUP BY c.name");
+        queries.put("join for one directory",
+                "SELECT c.name, count(*), sum(f.size) FROM annotations a JOIN classes c ON c.id = a.class"
+                        + " JOIN files f ON f.path = a.path WHERE " + inDirectory + " GROUP BY c.name");
         queries.put("max of the key", "SELECT max(id) FROM annotations");
         queries.put("OR of two indexes", "SELECT id, x FROM annotations WHERE id = 5 OR " + ofFile);
-        queries.put("newest ten, joined", "SELECT a.id, name FROM annotations a JOIN classes c ON c.id = class ORDER BY a.id DESC LIMIT 10");
+        queries.put("newest ten, joined",
+                "SELECT a.id, name FROM annotations a JOIN classes c ON c.id = class ORDER BY a.id DESC LIMIT 10");
         queries.put("next job", "SELECT id FROM jobs WHERE state = 'ready' ORDER BY priority DESC, id LIMIT 1");
         return queries;
     }

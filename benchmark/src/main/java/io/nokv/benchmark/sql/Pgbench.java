@@ -12,7 +12,8 @@ final class Pgbench {
     private Pgbench() {}
 
     /** Initializes a database, and returns the transactions per second of a run that follows an equal warm-up. */
-    static double measure(String uri, int scale, int clients, int seconds, Runnable settle) throws IOException, InterruptedException {
+    static double measure(String uri, int scale, int clients, int seconds, Runnable settle)
+            throws IOException, InterruptedException {
         run("pgbench", "-i", "-q", "-s" + scale, uri);
         settle.run();
         String[] command = {"pgbench", "-c" + clients, "-T" + seconds, uri};

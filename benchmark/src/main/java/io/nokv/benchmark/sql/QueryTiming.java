@@ -51,7 +51,9 @@ record QueryTiming(String name, double millis, @Nullable List<String> rows) {
         StringBuilder line = new StringBuilder();
         for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
             Object value = row.getObject(i);
-            line.append(value instanceof Number ? new BigDecimal(value.toString(), COMPARED_DIGITS).stripTrailingZeros() : value).append('|');
+            line.append(value instanceof Number
+                    ? new BigDecimal(value.toString(), COMPARED_DIGITS).stripTrailingZeros()
+                    : value).append('|');
         }
         return line.toString();
     }
@@ -65,7 +67,8 @@ record QueryTiming(String name, double millis, @Nullable List<String> rows) {
             QueryTiming nokv = ours.get(i);
             QueryTiming postgres = theirs.get(i);
             ratios[i] = nokv.rows == null ? 0 : postgres.millis / nokv.millis;
-            System.out.printf(Locale.ROOT, "| %s | %s | %s | %.2f |%n", nokv.name, nokv.shown(), postgres.shown(), ratios[i]);
+            System.out.printf(Locale.ROOT, "| %s | %s | %s | %.2f |%n", nokv.name, nokv.shown(), postgres.shown(),
+                    ratios[i]);
             if (nokv.rows != null && postgres.rows != null && !nokv.rows.equals(postgres.rows)) {
                 different.add(nokv.name);
             }

@@ -40,7 +40,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     private static final int USUAL_ROWS = 1_000_000;
     private static final int LARGE_ROWS = 10_000_000;
     private static final int JOIN_ROUNDS = 5;
-    
+
     private static final String BOXES = "CREATE TABLE boxes (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL,"
             + " x int, y int, score double precision)";
     private static final String JOIN = "SELECT count(*), sum(f.size) FROM boxes b JOIN files f ON f.path = b.path";
@@ -120,14 +120,16 @@ public final class TablesBenchmark implements Callable<Integer> {
     private void compare() throws IOException, SQLException, InterruptedException, ExecutionException {
         Results ours;
         Results theirs;
-        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"), "--postgres-mode")) {
+        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"),
+                "--postgres-mode")) {
             ours = measure(nokv::connect, "postgresql://benchmark@" + nokv.addresses().get("postgres") + "/default",
                     () -> Quiet.await(() -> nokv.cpuTime().toNanos()));
         }
         try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
                 Connection connection = postgres.connect(Map.of())) {
             execute(connection, "CREATE TABLE files (path text PRIMARY KEY, size bigint)");
-            theirs = measure(() -> postgres.connect(Map.of()), "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {});
+            theirs = measure(() -> postgres.connect(Map.of()),
+                    "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {});
         }
         if (!ours.rates.isEmpty()) {
             report(ours.rates, theirs.rates);
@@ -155,7 +157,9 @@ public final class TablesBenchmark implements Callable<Integer> {
         if (parts.contains(Part.INSERTS)) {
             rates.add(insert(database));
         }
-        List<QueryTiming> queries = parts.contains(Part.QUERIES) || parts.contains(Part.TPCH) ? query(database, settle) : List.of();
+        List<QueryTiming> queries = parts.contains(Part.QUERIES) || parts.contains(Part.TPCH)
+                ? query(database, settle)
+                : List.of();
         if (parts.contains(Part.PGBENCH)) {
             rates.add(new Rate("pgbench -c" + clients, Pgbench.measure(uri, pgbenchScale, clients, seconds, settle)));
         }
@@ -182,7 +186,8 @@ public final class TablesBenchmark implements Callable<Integer> {
         }
     }
 
-    private List<Rate> loadAndRead(Database database, Runnable settle) throws SQLException, InterruptedException, ExecutionException {
+    private List<Rate> loadAndRead(Database database, Runnable settle)
+            throws SQLException, InterruptedException, ExecutionException {
         List<Rate> rates = new ArrayList<>();
         try (Connection connection = database.connect()) {
             createFiles(connection, rows);

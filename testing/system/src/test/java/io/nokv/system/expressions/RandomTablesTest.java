@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random histories of DDL, changes, queries, transactions and savepoints on permanent tables give PostgreSQL's rows, command tags, SQLSTATEs and
  * catalogs. {@code -Dnokv.histories=N} runs that many, {@code -Dnokv.seconds=N} runs for that long, and {@code -Dnokv.history=SEED} only one.
+ * {@code -Dnokv.plans=N} sets the rounds of {@link PlanQueries}.
  */
 @Tag(Tier.SYSTEM)
 final class RandomTablesTest {
@@ -114,11 +115,30 @@ final class RandomTablesTest {
             compare("ROLLBACK");
             compare("DROP TABLE IF EXISTS " + String.join(", ", statements.tableNames()));
         }
+        if (only == null) {
+            comparePlans(random);
+        }
         System.out.println(counts);
         assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
         assertTrue(only != null || counts.keySet().containsAll(
                 List.of("ALTER", "CREATE", "DELETE", "DROP", "INSERT", "MERGE", "UPDATE", "23502", "23505", "23514")),
                 counts::toString);
+    }
+
+    /** Compares queries over tables that are large enough for an execution to change its index or its join method. */
+    private void comparePlans(Random random) {
+        for (int round = Integer.getInteger("nokv.plans", Tier.size(2, 40)); round > 0; round--) {
+            PlanQueries queries = new PlanQueries(random);
+            List<String> tables = queries.create();
+            System.out.println(String.join(";\n", tables));
+            tables.forEach(this::compare);
+            compare("ANALYZE plan_small, plan_medium, plan_large");
+            for (int step = 0; step < STEPS; step++) {
+                Result result = compare(new Generated(queries.next(), true, true));
+                assertTrue(!result.failed(), () -> log.getLast() + " fails in both: " + result);
+            }
+            compare(queries.drop());
+        }
     }
 
     private static List<String> words(WireClient client, String query) {
