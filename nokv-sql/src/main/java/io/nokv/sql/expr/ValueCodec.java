@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,10 @@ public final class ValueCodec {
         int tag = in.u8();
         switch (tag) {
             case INTEGER, BIGINT -> in.varint();
+            case DECIMAL -> {
+                in.skipBytes();
+                in.varint();
+            }
             case UTF8, UTF16, BYTES, JSONB_TREE -> in.skipBytes();
             case JSON -> {
                 skip(in);
@@ -191,7 +196,7 @@ public final class ValueCodec {
             case INTEGER -> Integer.valueOf((int) in.signedVarint());
             case BIGINT -> Long.valueOf(in.signedVarint());
             case DOUBLE -> Double.valueOf(Double.longBitsToDouble(in.u64()));
-            case DECIMAL -> new BigDecimal(new BigInteger(in.bytes()), (int) in.signedVarint());
+            case DECIMAL -> readDecimal(in);
             case UTF8 -> in.utf8();
             case UTF16 -> ByteBuffer.wrap(in.bytes()).asCharBuffer().toString();
             case BYTES -> in.bytes();
@@ -209,6 +214,18 @@ public final class ValueCodec {
             default -> throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
                     "another node sent a value of unknown kind " + tag + "; check that all nodes run the same release");
         };
+    }
+
+    private static BigDecimal readDecimal(ByteReader in) {
+        int length = in.varint(in.remaining());
+        if (length == 0 || length > Long.BYTES) {
+            return new BigDecimal(new BigInteger(in.raw(length)), (int) in.signedVarint());
+        }
+        long unscaled = (byte) in.u8();
+        for (int i = 1; i < length; i++) {
+            unscaled = (unscaled << Byte.SIZE) | in.u8();
+        }
+        return BigDecimal.valueOf(unscaled, (int) in.signedVarint());
     }
 
     private static DataType readType(ByteReader in) {

@@ -82,7 +82,7 @@ final class TablePlansTest {
     void theIndexWithFewerEntriesIsRead() {
         check(100, 5, "SELECT count(*) FROM boxes WHERE path = " + PATH + " AND class = 1");
         check(40, 0, "SELECT count(*) FROM boxes WHERE path LIKE '/d%' AND class = 9");
-        check(1_300, 50, "SELECT count(*) FROM boxes WHERE path BETWEEN '/d1/40' AND '/d1/49' AND class = 1");
+        check(2_000, 50, "SELECT count(*) FROM boxes WHERE path BETWEEN '/d1/40' AND '/d1/49' AND class = 1");
         check(100, 1, "SELECT class FROM boxes WHERE path LIKE '/d%' AND class = 1 LIMIT 1");
     }
 
@@ -93,7 +93,7 @@ final class TablePlansTest {
 
     @Test
     void filesWithoutABoxOfAClass() {
-        check(1_500, 0, "SELECT count(*) FROM files f WHERE path LIKE '/d1/%'"
+        check(1_000, 0, "SELECT count(*) FROM files f WHERE path LIKE '/d1/%'"
                 + " AND NOT EXISTS (SELECT 1 FROM boxes b WHERE b.path = f.path AND class = 1)");
     }
 

@@ -23,11 +23,10 @@ import org.jspecify.annotations.Nullable;
  * count. The scan stores the keys of the rows that it has returned, and skips them after a switch.
  *
  * @param reads all alternatives, including the preferred one
- * @param countsFirst whether to count before the first row, because another index may have very few entries
  * @param isLimited whether the consumer probably stops after a few rows
  * @param sorted null if the rows may come in any order
  */
-public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean countsFirst, boolean isLimited,
+public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, FirstCount firstCount, boolean isLimited,
         @Nullable Sorted sorted) implements StreamingOperator {
     /** A read of this cost is taken without regard to the others. */
     static final long SMALL_COST = 32 * (1 + ReadCost.FETCH);
@@ -36,6 +35,16 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean 
     private static final int MAX_KEY_BYTES = 32 << 10;
     private static final int KEY_OVERHEAD_BYTES = 96;
     private static final int GROWTH = 4;
+
+    /** The point at which a scan first counts its alternatives. */
+    public enum FirstCount {
+        /** Before the first row, because nothing speaks for the preferred index. */
+        AT_ONCE,
+        /** After a few rows, which are probably all that it must read. */
+        SOON,
+        /** When the choice becomes final, because the only alternative is to read the whole table. */
+        LATE
+    }
 
     /**
      * The parts of a scan whose preferred index supplies an order.
@@ -47,7 +56,7 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean 
 
     @Override
     public Cursor open(Execution x, ReadRequest request) {
-        TableRead small = countsFirst ? TableRead.firstWithin(reads, SMALL_COST, x) : null;
+        TableRead small = firstCount == FirstCount.AT_ONCE ? TableRead.firstWithin(reads, SMALL_COST, x) : null;
         return small == null ? new Undecided(x, request) : rest(small, Set.of(), x).open(x, request);
     }
 
@@ -67,14 +76,14 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean 
         private final List<ByteBuffer> returned = new ArrayList<>();
         private long keyBytes;
         private long cost;
-        private long nextCount = countsFirst ? GROWTH * SMALL_COST : Long.MAX_VALUE;
+        private long nextCount = firstCount == FirstCount.LATE ? Long.MAX_VALUE : SMALL_COST;
         private @Nullable Cursor decided;
 
         Undecided(Execution x, ReadRequest request) {
             this.x = x;
             this.request = request;
             this.rows = preferred.rows(x, Set.of());
-            if (countsFirst) {
+            if (firstCount != FirstCount.LATE) {
                 MeasuredOperator.record(preferred.label(), x);
             }
         }
@@ -103,7 +112,7 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean 
 
         private @Nullable TableRead choose() {
             if (keyBytes >= MAX_KEY_BYTES) {
-                return isLimited && (sorted != null || !countsFirst)
+                return isLimited && (sorted != null || firstCount == FirstCount.LATE)
                         ? preferred
                         : TableRead.cheapest(reads, GROWTH * cost, x);
             }
@@ -111,7 +120,7 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, boolean 
                 return null;
             }
             nextCount *= GROWTH;
-            return TableRead.firstWithin(reads, GROWTH * cost, x);
+            return TableRead.firstWithin(reads, nextCount, x);
         }
 
         private Cursor continueWith(TableRead chosen) {

@@ -173,18 +173,29 @@ final class TableLowering {
                 + (leaf.asOf() == null ? "" : " as of " + shown(List.of(leaf.asOf())));
         if (isOrdered() && hasRivals()) {
             return node(name, detail + " filter(" + shown(query.conditions()) + ")", RowOrdering.NONE,
-                    new AdaptiveScan(scan, Stream.concat(Stream.of(scan), rivalReads()).toList(), true, true,
+                    new AdaptiveScan(scan, Stream.concat(Stream.of(scan), rivalReads()).toList(),
+                            AdaptiveScan.FirstCount.AT_ONCE, true,
                             new AdaptiveScan.Sorted(compile(query.conditions()), goal::sort)));
         }
         if (hasRivals() || !(isOrdered() || access.isPrimary() || access.isLookup())) {
             return node(name, detail, RowOrdering.NONE,
-                    new AdaptiveScan(scan, reads(scan), hasRivals(), goal.isLimited() && !goal.hasOrder(), null));
+                    new AdaptiveScan(scan, reads(scan), firstCount(), goal.isLimited() && !goal.hasOrder(), null));
         }
         List<Integer> ascending = direction.startsBackward() || !direction.isUniform()
                 ? List.of()
                 : access.orderedColumns().stream().takeWhile(column -> !table.columns().get(column).nullable())
                         .toList();
         return node(name, detail, new RowOrdering(ascending, ImmutableBitSet.of()), scan);
+    }
+
+    private AdaptiveScan.FirstCount firstCount() {
+        if (!hasRivals()) {
+            return AdaptiveScan.FirstCount.LATE;
+        }
+        return isCorrelated(access.used()) && unions.isEmpty()
+                && rivals.stream().noneMatch(each -> isCorrelated(each.used()))
+                        ? AdaptiveScan.FirstCount.SOON
+                        : AdaptiveScan.FirstCount.AT_ONCE;
     }
 
     /** Returns all ways to read a permanent table. The last is the scan of all rows. */
