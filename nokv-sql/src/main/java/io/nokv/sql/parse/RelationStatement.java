@@ -128,16 +128,11 @@ public sealed interface RelationStatement extends ParsedStatement {
     }
 
     /**
-     * ANALYZE. The planner uses no statistics, so it only checks its tables and columns.
+     * ANALYZE or VACUUM. The planner uses no statistics and space is reclaimed in the background, so it only checks its tables and columns.
      *
      * @param queries for each table, a query of the named columns
      */
-    record Analyze(List<String> queries) implements RelationStatement {
-        @Override
-        public String tag() {
-            return "ANALYZE";
-        }
-    }
+    record Analyze(String tag, List<String> queries) implements RelationStatement {}
 
     record Truncate(List<Name> names, boolean restartsIdentity, boolean cascades) implements RelationStatement {
         @Override

@@ -34,9 +34,8 @@ record CopyFormat(boolean csv, boolean header, char delimiter, String nothing, c
             throw refused("0A000", "NOT_SUPPORTED", "COPY encoding " + encoding + " is not supported")
                     .withHint("use UTF8");
         }
-        if (isOn(options, "freeze")) {
-            throw refused("0A000", "NOT_SUPPORTED", "COPY FREEZE is not supported");
-        }
+        // FREEZE has no effect, but its value must be valid.
+        isOn(options, "freeze");
         boolean binary = options.getOrDefault("format", "").equalsIgnoreCase("binary");
         for (String name : options.keySet()) {
             if (binary && !Set.of("format", "freeze", "encoding").contains(name)) {

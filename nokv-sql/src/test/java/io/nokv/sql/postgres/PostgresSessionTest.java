@@ -322,7 +322,6 @@ class PostgresSessionTest {
             "SET backslash_quote = off",
             "SET DateStyle = German", "SET TIME ZONE 'CET-1CEST,M3.5.0,M10.5.0/3'",
             "SET TIME ZONE 20", "PREPARE TRANSACTION 't'", "NOTIFY c", "SET TRANSACTION SNAPSHOT '1'",
-            "COPY entries (name) FROM STDIN (FREEZE)",
             "COPY entries (name) FROM STDIN (FORMAT csv, FORCE_QUOTE *)",
             "COPY entries TO STDOUT (FORMAT binary, ENCODING 'LATIN1')"})
     void aValueThatCannotBeHonouredIsRejected(String statement) throws IOException {

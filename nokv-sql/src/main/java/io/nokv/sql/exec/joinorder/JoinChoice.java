@@ -59,6 +59,7 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
         private final Execution x;
         private final ReadRequest request;
         private final Map<Integer, InputSize> sizes = new TreeMap<>();
+        private final List<String> steps = new ArrayList<>();
         private @Nullable Cursor rows;
 
         /** The sort that the chosen join needs, or null. */
@@ -73,6 +74,7 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
         public Object @Nullable [] next() {
             if (rows == null) {
                 Operator join = assemble(choose());
+                MeasuredOperator.record(String.join(", ", steps), x);
                 rows = (sort == null ? join : sort.apply(join)).open(x, request.ordered());
             }
             return rows.next();
@@ -123,7 +125,7 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
             JoinInput input = inputs.get(join.input());
             Partial previous = join.previous();
             Operator left = previous == null ? null : assemble(previous);
-            MeasuredOperator.record(join.method().name().toLowerCase(Locale.ROOT) + " " + input.name(), x);
+            steps.add(join.method().name().toLowerCase(Locale.ROOT) + " " + input.name());
             long added = 1L << join.input();
             List<JoinCondition> unchecked = new ArrayList<>(conditions);
             unchecked.removeIf(each -> !each.appliesAt(join.joined() & ~added, added));

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** The read of an OR through one index for each branch. A row belongs to the first branch whose bounds it satisfies, so no keys are stored. */
 public record IndexUnion(List<Branch> branches) implements TableRead {
-    /** @param bounds a condition that holds only for rows which each of the scans returns */
+    /** The alternative scans of one branch. Each returns at least the rows that satisfy {@code bounds}. */
     public record Branch(List<StoredScan> scans, Expr bounds) {}
 
     @Override

@@ -2,8 +2,8 @@ package io.nokv.sql.exec.scan;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.RowOrder;
-import io.nokv.sql.exec.bounds.IndexOrder;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.table.KeyCodec;
 import java.util.ArrayDeque;

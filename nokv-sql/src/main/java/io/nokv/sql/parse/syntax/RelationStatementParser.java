@@ -24,6 +24,11 @@ final class RelationStatementParser {
     private static final Set<String> LIKE_OPTIONS = Keywords
             .words("ALL DEFAULTS INDEXES CONSTRAINTS IDENTITY COMMENTS COMPRESSION STATISTICS STORAGE");
 
+    private static final Set<String> VACUUM_OPTIONS = Keywords
+            .words("FULL FREEZE ANALYZE ANALYSE DISABLE_PAGE_SKIPPING INDEX_CLEANUP PROCESS_TOAST TRUNCATE PARALLEL");
+    private static final int MIN_FILLFACTOR = 10;
+    private static final int MAX_FILLFACTOR = 100;
+
     private final TokenStream in;
     private final TableParser tables;
     private boolean temporary;
@@ -37,6 +42,7 @@ final class RelationStatementParser {
     boolean applies() {
         if (!in.is("CREATE") && !in.is("DROP")) {
             return in.isAhead("ALTER", "TABLE") || in.is("TRUNCATE") || in.is("ANALYZE") || in.is("ANALYSE")
+                    || in.is("VACUUM")
                     || in.isAhead("COMMENT", "ON", "TABLE") || in.isAhead("COMMENT", "ON", "COLUMN");
         }
         int at = 1;
@@ -61,7 +67,10 @@ final class RelationStatementParser {
             return comment();
         }
         if (in.accept("ANALYZE") || in.accept("ANALYSE")) {
-            return analyze();
+            return maintenance("ANALYZE");
+        }
+        if (in.accept("VACUUM")) {
+            return maintenance("VACUUM");
         }
         if (in.accept("DROP")) {
             String kind = in.next().key();
@@ -151,14 +160,16 @@ final class RelationStatementParser {
                 included.contains("CONSTRAINTS"), included.contains("IDENTITY"), included.contains("COMMENTS"));
     }
 
-    private RelationStatement analyze() {
+    private RelationStatement maintenance(String command) {
+        boolean isVacuum = command.equals("VACUUM");
         if (in.accept("(")) {
-            in.list(this::analyzeOption);
+            in.list(() -> maintenanceOption(isVacuum));
             in.expect(")");
         } else {
-            in.accept("VERBOSE");
+            (isVacuum ? List.of("FULL", "FREEZE", "VERBOSE", "ANALYZE", "ANALYSE") : List.of("VERBOSE"))
+                    .forEach(in::accept);
         }
-        return new RelationStatement.Analyze(in.isEnd() ? List.of() : in.list(() -> {
+        return new RelationStatement.Analyze(command, in.isEnd() ? List.of() : in.list(() -> {
             Token first = in.peek();
             in.tableName();
             String table = in.textFrom(first);
@@ -173,9 +184,11 @@ final class RelationStatementParser {
         }));
     }
 
-    private Token analyzeOption() {
+    private Token maintenanceOption(boolean isVacuum) {
         Token option = in.peek();
-        if (!in.accept("VERBOSE") && !in.accept("SKIP_LOCKED")) {
+        if (isVacuum && VACUUM_OPTIONS.contains(in.key())) {
+            in.next();
+        } else if (!in.accept("VERBOSE") && !in.accept("SKIP_LOCKED")) {
             in.expect("BUFFER_USAGE_LIMIT");
         }
         in.skip(in.is(",") || in.is(")") ? 0 : 1);
@@ -281,7 +294,25 @@ final class RelationStatementParser {
         return new RelationStatement.CreateTable(name, columns, constraints, onCommit(), like);
     }
 
+    /** Reads {@code WITH (fillfactor = n)}. It has no effect, because rows are not updated in place. */
+    private void fillfactor() {
+        if (in.acceptUnlisted("WITH", "(", "FILLFACTOR")) {
+            in.expect("=");
+            String percent = in.next().value();
+            int value = percent.matches("[0-9]{1,3}") ? Integer.parseInt(percent) : 0;
+            if (value < MIN_FILLFACTOR || value > MAX_FILLFACTOR) {
+                throw SqlState.INVALID_PARAMETER
+                        .failure("invalid fillfactor " + percent + "; use an integer from 10 to 100");
+            }
+            if (in.is(",")) {
+                throw in.unsupported("a storage parameter other than fillfactor");
+            }
+            in.expect(")");
+        }
+    }
+
     private TableDefinition.OnCommit onCommit() {
+        fillfactor();
         if (STORAGE_CLAUSES.contains(in.key())) {
             throw in.unsupported(in.key() + " in CREATE TABLE");
         }

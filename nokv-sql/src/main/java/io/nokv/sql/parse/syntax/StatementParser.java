@@ -33,7 +33,7 @@ public final class StatementParser {
     public static final int MAX_BYTES = 1 << 20;
 
     private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE", "TRUNCATE",
-            "ANALYZE", "ANALYSE", "COMMENT");
+            "ANALYZE", "ANALYSE", "VACUUM", "COMMENT");
 
     private static final Pattern INTO = Pattern.compile("INTO", Pattern.CASE_INSENSITIVE | Pattern.LITERAL);
 

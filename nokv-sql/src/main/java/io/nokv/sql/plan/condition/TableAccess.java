@@ -2,9 +2,9 @@ package io.nokv.sql.plan.condition;
 
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Index;
+import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.bounds.IndexBounds;
-import io.nokv.sql.exec.bounds.IndexOrder;
 import io.nokv.sql.expr.Expr;
 import java.util.ArrayList;
 import java.util.Collections;

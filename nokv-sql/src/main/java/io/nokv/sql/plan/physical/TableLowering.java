@@ -1,8 +1,8 @@
 package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.bounds.IndexOrder;
 import io.nokv.sql.exec.scan.AdaptiveScan;
 import io.nokv.sql.exec.scan.IndexUnion;
 import io.nokv.sql.exec.scan.StoredScan;
@@ -98,7 +98,7 @@ final class TableLowering {
             IndexOrder order = each.order(goal.order());
             boolean isNarrowest = !hasUnions && candidates.stream().allMatch(each::covers);
             // Reading through a secondary index costs more than a sort, unless it ends early or is needed anyway.
-            if (order != null && (goal.isLimited() && !each.isLookup()
+            if (order != null && ((goal.isLimited() && !each.isLookup())
                     ? isNarrowest || maySwitch
                     : isNarrowest && order.isUniform() && (each.isPrimary() || !each.parts().isEmpty()))) {
                 return each;

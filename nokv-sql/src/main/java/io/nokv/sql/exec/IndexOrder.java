@@ -1,6 +1,5 @@
-package io.nokv.sql.exec.bounds;
+package io.nokv.sql.exec;
 
-import io.nokv.sql.exec.RowOrder;
 import java.util.ArrayList;
 import java.util.List;
 
