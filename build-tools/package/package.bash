@@ -192,11 +192,12 @@ place() { # mode, file, place
 make_debian_package() {
   set -e
   local tree=$stage/debian script unit
-  mkdir -p "$tree/usr/bin" "$tree/usr/lib" "$tree/usr/share/doc/nokv"
+  mkdir -p "$tree/usr/bin" "$tree/usr/sbin" "$tree/usr/lib" "$tree/usr/share/doc/nokv"
   cp -a "$stage/nokv-$version" "$tree/usr/lib/nokv"
   mv "$tree/usr/lib/nokv/LICENSE" "$tree/usr/share/doc/nokv/copyright"
   mv "$tree"/usr/lib/nokv/{licenses,manual} "$tree/usr/share/doc/nokv/"
   ln -s ../lib/nokv/bin/nokv "$tree/usr/bin/nokv"
+  ln -s ../lib/nokv/bin/nokv "$tree/usr/sbin/mount.fuse.nokv"
   for unit in nokv.service nokv-follow@.service nokv-relay@.service; do
     place 644 "debian/$unit" "$tree/usr/lib/systemd/system/$unit"
   done

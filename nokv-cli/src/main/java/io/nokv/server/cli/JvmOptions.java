@@ -1,5 +1,6 @@
 package io.nokv.server.cli;
 
+import io.nokv.server.cli.gateway.FuseCommand;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
@@ -9,21 +10,27 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * What the launcher asks before it starts a server whose memory is configured: the options of its virtual machine, a line each.
+ * What the launcher asks before it starts a server or a mount whose memory is configured: the options of its virtual machine, a line each.
  * Nothing when the command line or the configuration cannot be used, which the server itself then says.
  */
 public final class JvmOptions {
     private JvmOptions() {}
 
-    /** @param arguments of nokv, "server" first */
+    /** @param arguments of nokv, "server" or "fuse" first */
     public static void main(String[] arguments) {
-        ServerCommand server = new ServerCommand(Terminal.ofProcess());
+        Object command = arguments[0].equals("fuse")
+                ? new FuseCommand(Terminal.ofProcess())
+                : new ServerCommand(Terminal.ofProcess());
         try {
-            CommandLine line = new CommandLine(server).setAbbreviatedOptionsAllowed(false);
+            CommandLine line = new CommandLine(command).setAbbreviatedOptionsAllowed(false);
             if (line.parseArgs(Arrays.copyOfRange(arguments, 1, arguments.length)).isUsageHelpRequested()) {
                 return;
             }
-            long memory = server.config().memoryBytes();
+            if (command instanceof FuseCommand fuse) {
+                fuse.jvmOptions().forEach(System.out::println);
+                return;
+            }
+            long memory = ((ServerCommand) command).config().memoryBytes();
             if (memory > 0) {
                 MemoryPlan.of(memory).jvmOptions().forEach(System.out::println);
             }

@@ -213,6 +213,20 @@ class AsynchronousCommitsTest {
     }
 
     @Test
+    void anOpenThatWaitsForItsSyncKeepsAFileThatAnotherClientRemoves() {
+        long inode = namespace.apply(create(ROOT, "f"), null).entry().inode();
+        long session = namespace.createSession(MOUNT, "reader", 0).id();
+        client.apply(new Mutation.Open(MOUNT, inode, session), null);
+
+        assertFalse(namespace.apply(new Mutation.Unlink(MOUNT, ROOT, FileName.of("f")), null).inodeRemoved());
+        losePower(1);
+
+        client.sync(MOUNT);
+        assertEquals(0, client.getAttr(MOUNT, inode, 0).linkCount());
+        assertTrue(client.apply(new Mutation.Close(MOUNT, inode, session), null).inodeRemoved());
+    }
+
+    @Test
     void inodesAreNeverNumberedTwice() {
         long directory = namespace.apply(makeDirectory("d"), null).entry().inode();
         warmUp(directory);

@@ -23,6 +23,7 @@ import java.util.List;
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     private static final int EXCLUSIVE = 0200;
+    private static final long LOOKUP_WAIT_MILLIS = 2;
     /** The largest number of seconds whose nanoseconds fit a long. */
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000_000L;
     /** The capacity that is reported for a blob store in S3, which has no limit. */
@@ -50,7 +51,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.files = files;
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
-        this.lookups = new SharedLookups(namespace, mount);
+        this.lookups = new SharedLookups(namespace, mount, LOOKUP_WAIT_MILLIS);
         this.xattrs = new XattrRequests(namespace, mount, inodes);
     }
 

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class SharedLookups {
     /** A larger batch would wait for a sync on the server. */
     private static final int MAX_NAMES = 256;
-    /** The longest wait for the previous call, so that timeouts and long round trips do not add up. */
-    private static final long MAX_WAIT_MILLIS = 2;
 
     /** The names of one call. Guarded by the enclosing instance until it is sent. */
     private static final class Batch {
@@ -32,10 +30,13 @@ final class SharedLookups {
 
     private final Namespace namespace;
     private final String mount;
+    private final long maxWaitMillis;
     /** The latest unfinished batch of each directory. */
     private final Map<Long, Batch> latest = new HashMap<>();
 
-    SharedLookups(Namespace namespace, String mount) {
+    /** @param maxWaitMillis the longest wait for the previous call, so that timeouts and long round trips do not add up */
+    SharedLookups(Namespace namespace, String mount, long maxWaitMillis) {
+        this.maxWaitMillis = maxWaitMillis;
         this.namespace = namespace;
         this.mount = mount;
     }
@@ -71,7 +72,7 @@ final class SharedLookups {
 
     private void send(long directory, Batch batch, @Nullable Batch previous) {
         if (previous != null) {
-            Waits.atMost(previous.entries, MAX_WAIT_MILLIS);
+            Waits.atMost(previous.entries, maxWaitMillis);
         }
         synchronized (this) {
             batch.isSent = true;

@@ -5,16 +5,19 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.gateway.fuse.FuseMount;
+import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Millis;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.config.MemoryPlan;
 import io.nokv.sql.api.Backend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +29,8 @@ import picocli.CommandLine.Parameters;
         "Runs until the file system is unmounted or the process is stopped."}, footer = {"",
                 "Example: nokv fuse /mnt/nokv --addr 127.0.0.1:8090 --mount datasets"})
 public final class FuseCommand extends GatewayCommand {
+    private static final long MIN_MEMORY_BYTES = 512L << 20;
+
     @Parameters(paramLabel = "DIR", description = "The existing local directory on which the file system appears.")
     private Path mountPoint = Path.of("");
 
@@ -45,14 +50,28 @@ public final class FuseCommand extends GatewayCommand {
     @Mixin
     private CacheOptions cacheOptions = new CacheOptions();
 
-    FuseCommand(Terminal terminal) {
+    @Option(names = "--memory", paramLabel = "SIZE", converter = ByteSize.class, description = "The memory budget of the process, at least 512M. "
+            + "Default: the heap can use a quarter of the machine's memory.")
+    private @Nullable Long memoryBytes;
+
+    public FuseCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    /** Returns the options with which the launcher starts Java. The limits on buffers and cached inodes are shares of the heap. */
+    public List<String> jvmOptions() {
+        return memoryBytes == null || memoryBytes < MIN_MEMORY_BYTES
+                ? List.of()
+                : List.of("-Xmx" + MemoryPlan.of(memoryBytes).heapBytes());
     }
 
     @Override
     void validate() throws IOException {
         if (!System.getProperty("os.name").equals("Linux")) {
             throw new IOException("nokv fuse works only on Linux");
+        }
+        if (memoryBytes != null && memoryBytes < MIN_MEMORY_BYTES) {
+            throw new IOException("--memory must be at least 512M, not " + memoryBytes + " bytes");
         }
         if (snapshot != null && nameCacheMillis != 0) {
             throw new IOException("--name-cache cannot be combined with --snapshot, whose names are always cached");

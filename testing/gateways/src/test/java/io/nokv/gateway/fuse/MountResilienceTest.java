@@ -102,7 +102,7 @@ class MountResilienceTest {
 
     @Test
     void stalledWritersDoNotBlockAListing() throws Exception {
-        int writers = 40;
+        int writers = 300;
         Semaphore commits = new Semaphore(Integer.MAX_VALUE);
         Namespace stalling = proxy(Namespace.class, (_, method, arguments) -> {
             if (method.getName().equals("transact")

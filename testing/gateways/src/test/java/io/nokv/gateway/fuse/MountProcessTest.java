@@ -1,0 +1,158 @@
+package io.nokv.gateway.fuse;
+
+import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The mount as a long-running process: its start by mount(8), its memory and its metrics. */
+@Tag(Tier.SYSTEM)
+class MountProcessTest {
+    @TempDir
+    static Path scratch;
+    private static LocalServer server;
+    private static NamespaceClient client;
+
+    @BeforeAll
+    static void start() throws IOException {
+        TestMount.assumeMountable();
+        server = LocalServer.start(scratch.resolve("data"));
+        client = server.connect();
+        client.contents().setStorage(MOUNT, MountStorage.NONE
+                .withBlobStore(Files.createDirectory(scratch.resolve("blobs")).toString()).withInlineBytes(4_096));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (server != null) {
+            client.close();
+            server.close();
+        }
+    }
+
+    /** Installs the launcher as a package does, with the classes of this test. */
+    private static void install() throws IOException {
+        Path root = Files.createDirectory(scratch.resolve("installed")).toRealPath();
+        Files.writeString(Files.createDirectory(root.resolve("lib")).resolve("class-path"),
+                Stream.of(Jvm.nokv().classPath().split(":")).map(entry -> Path.of(entry).toAbsolutePath())
+                        .filter(Files::exists)
+                        .map(entry -> root.relativize(entry).toString()).collect(Collectors.joining(":")));
+        Files.createSymbolicLink(scratch.resolve("mount.fuse.nokv"),
+                Files.copy(SourceTree.resolve("nokv"), Files.createDirectory(root.resolve("bin")).resolve("nokv")));
+    }
+
+    /** Calls the helper as mount(8) does, and returns its output. */
+    private static String mount(int exitCode, Path directory, String options) throws Exception {
+        ProcessBuilder command = new ProcessBuilder(scratch.resolve("mount.fuse.nokv").toString(), "nokv:" + MOUNT,
+                directory.toString(), "-n", "-o",
+                options + ",_netdev,addr=" + server.grpcAddress() + ",log=" + scratch.resolve("helper.log"));
+        command.environment()
+                .putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_AOT", "off"));
+        command.environment().remove("NOKV_JAVA_OPTS");
+        Process helper = command.redirectErrorStream(true).start();
+        String output = new String(helper.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(exitCode, helper.waitFor(), output);
+        return output;
+    }
+
+    @Test
+    void theHelperOfFstabMountsAgainAfterACrash() throws Exception {
+        install();
+        Path mounted = Files.createDirectory(scratch.resolve("from fstab"));
+        try {
+            assertTrue(mount(1, mounted, "noexec").contains("'noexec' is not supported"));
+            assertTrue(mount(32, mounted, "memory=1M").contains("--memory must be at least 512M"));
+            mount(0, mounted, "rw,memory=512M,name-cache=1s");
+            Path file = Files.writeString(mounted.resolve("f"), "kept");
+            assertTrue(mount(32, mounted, "rw").contains("already mounted"));
+            long pid = Long.parseLong(client.sessions(MOUNT).getLast().client().replace("fuse, process ", ""));
+            assertTrue(Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains("-Xmx" + (243 << 20)));
+            Linux.call("kill", pid, 9);
+            Await.until("the crash", () -> Linux.call("statfs", mounted.toString(), new byte[256]) == -Errno.ENOTCONN);
+
+            mount(0, mounted, "ro");
+            assertEquals("kept", Files.readString(file));
+            assertEquals(-Errno.EROFS, Linux.call("unlink", file.toString()));
+        } finally {
+            Linux.call("umount2", mounted.toString(), 2);
+        }
+        assertArrayEquals(new String[0], mounted.toFile().list());
+    }
+
+    @Test
+    void cachedInodesStayWithinTheBudgetAndRequestsAreMeasured() throws Exception {
+        int files = 13_000;
+        client.registerMount("many");
+        client.contents().setStorage("many",
+                MountStorage.NONE.withBlobStore(Files.createDirectory(scratch.resolve("unused")).toString()));
+        for (int i = 0; i < files; i += 100) {
+            List<Operation> steps = new ArrayList<>(List.of(
+                    new Mutation.Create("many", Namespace.ROOT_INODE, FileName.of("d" + i), NewInode.directory(0755))));
+            for (int j = 0; j < 100; j++) {
+                steps.add(new Mutation.Create("many", Mutation.resultOf(0), FileName.of("f" + j), NewInode.file(0644)));
+            }
+            client.transact(steps, null);
+        }
+        Path mounted = Files.createDirectory(scratch.resolve("many"));
+        String address;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + free.getLocalPort();
+        }
+        try (ChildProcess fuse = new ChildProcess(
+                Jvm.nokv().with("-Xmx40m").command("fuse", mounted.toString(), "--mount", "many",
+                        "--addr", server.grpcAddress(), "--name-cache", "1h", "--metrics", address),
+                scratch.resolve("many.log"))) {
+            fuse.awaitLine("mounted on ");
+            URI metrics = URI.create("http://" + address + "/metrics");
+            try (Stream<Path> all = Files.find(mounted, 2, (_, attributes) -> attributes.isRegularFile())) {
+                assertEquals(files, all.count());
+            }
+            Await.value("the eviction", () -> value(metrics, "inodes "), inodes -> inodes <= 10_240);
+            assertTrue(value(metrics, "requests_total{operation=\"readdir\",outcome=\"OK\"} ") >= 130);
+            assertEquals(0, value(metrics, "dropped_writes_total "));
+            fuse.terminate();
+        } finally {
+            Linux.call("umount2", mounted.toString(), 2);
+        }
+    }
+
+    private static double value(URI metrics, String name) throws IOException {
+        String prefix = "nokv_gateway_" + name;
+        try (InputStream in = metrics.toURL().openStream()) {
+            return Double.parseDouble(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
+                    .filter(line -> line.startsWith(prefix)).findFirst().orElseThrow().substring(prefix.length()));
+        }
+    }
+}
