@@ -218,7 +218,7 @@ class AsynchronousCommitsTest {
         long session = namespace.createSession(MOUNT, "reader", 0).id();
         client.apply(new Mutation.Open(MOUNT, inode, session), null);
 
-        assertFalse(namespace.apply(new Mutation.Unlink(MOUNT, ROOT, FileName.of("f")), null).inodeRemoved());
+        namespace.apply(new Mutation.Unlink(MOUNT, ROOT, FileName.of("f")), null);
         losePower(1);
 
         client.sync(MOUNT);

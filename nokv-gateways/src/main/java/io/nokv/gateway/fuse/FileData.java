@@ -342,18 +342,20 @@ final class FileData {
     }
 
     /** Makes the bytes of a file durable and visible to other clients, as fsync(2) does. */
-    void sync(Node node, long handleNumber) {
+    void sync(Node node, long handleNumber, PendingReply reply) {
         flush(node);
+        reply.enter(PendingReply.Stage.UNINTERRUPTIBLE); // An abandoned request must not consume an error.
         FileState.Handle handle = node.file().handle(handleNumber);
         requireNoError(node.file(), handle);
         report(node.file(), handle.syncError.getAndSet(0));
     }
 
     /** Handles close(2). */
-    void close(Node node, long handleNumber) {
+    void close(Node node, long handleNumber, PendingReply reply) {
         FileState.Handle handle = node.file().handle(handleNumber);
         if (handle.hasWritten) {
             flush(node);
+            reply.enter(PendingReply.Stage.KILLABLE); // Leaves the error of a killed program to the next descriptor.
             requireNoError(node.file(), handle);
         } else if (handle.error != 0) {
             throw new Errno.Refusal(handle.error);

@@ -53,7 +53,7 @@ final class FileRequests implements KernelMount.FileSystem {
             case Protocol.WRITE -> write(r);
             case Protocol.COPY_FILE_RANGE -> copy(r);
             case Protocol.FLUSH -> close(r);
-            case Protocol.FSYNC -> data.sync(inodes.get(r.inode()), r.nextLong());
+            case Protocol.FSYNC -> data.sync(inodes.get(r.inode()), r.nextLong(), r.reply());
             case Protocol.RELEASE -> release(r);
             case Protocol.GETLK -> locks.get(r);
             case Protocol.SETLK, Protocol.SETLKW -> locks.set(r, r.opcode() == Protocol.SETLKW);
@@ -136,7 +136,7 @@ final class FileRequests implements KernelMount.FileSystem {
         data.dropPrivileges(node, (flags & Protocol.WRITE_KILL_SUIDGID) != 0, r.reply());
         data.write(node, handle, r.next(size), offset, (openFlags & O_APPEND) != 0 && !isWriteBack, r.reply());
         if ((openFlags & O_DSYNC) != 0) {
-            data.sync(node, handle);
+            data.sync(node, handle, r.reply());
         }
         r.answer().putInt(size).putInt(0);
     }
@@ -165,7 +165,7 @@ final class FileRequests implements KernelMount.FileSystem {
         r.skip(8);
         long process = r.nextLong();
         Node node = inodes.get(r.inode());
-        locks.closing(node, process, () -> data.close(node, handle));
+        locks.closing(node, process, () -> data.close(node, handle, r.reply()));
     }
 
     private void release(Request r) {

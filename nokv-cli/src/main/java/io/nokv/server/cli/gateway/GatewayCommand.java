@@ -1,6 +1,8 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.content.BlobTraffic;
 import io.nokv.content.ContentOptions;
+import io.nokv.content.MemoryBudget;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
@@ -106,6 +108,9 @@ abstract class GatewayCommand implements Callable<Integer> {
                 if (writes() && !noCollect && !storage.blobStore().isEmpty() && mayCollect(server)) {
                     contents.startCollecting();
                 }
+                if (endpoint != null) {
+                    measure(contents, endpoint);
+                }
                 serve(new Backend(options, server, retries, mount, contents,
                         endpoint == null ? GatewayMetrics.NONE : endpoint));
             }
@@ -115,6 +120,16 @@ abstract class GatewayCommand implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         return ExitCode.OK;
+    }
+
+    private static void measure(MountContents contents, GatewayMetrics metrics) {
+        BlobTraffic traffic = contents.traffic();
+        metrics.counter("blob_reads", "Reads from the blob store.", traffic::reads);
+        metrics.counter("blob_read_bytes", "Bytes read from the blob store.", traffic::readBytes);
+        metrics.counter("blob_writes", "Blobs written.", traffic::writes);
+        metrics.counter("blob_written_bytes", "Bytes written to the blob store.", traffic::writtenBytes);
+        metrics.gauge("buffer_bytes", "Memory of uncommitted writes and read-ahead.", MemoryBudget::usedBytes);
+        metrics.gauge("buffer_limit_bytes", "The limit on the memory of buffers.", MemoryBudget::limitBytes);
     }
 
     /** Returns whether the user may process the release queue, which needs write access to the whole mount. */

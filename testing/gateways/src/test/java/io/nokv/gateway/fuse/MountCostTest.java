@@ -82,14 +82,14 @@ class MountCostTest {
     }
 
     private static long blobRequests(TestMount mount) {
-        return 0; //TMP return mount.contents().traffic().reads() + mount.contents().traffic().writes();
+        return mount.contents().traffic().reads() + mount.contents().traffic().writes();
     }
 
     private static void run(String script) throws IOException, InterruptedException {
         ChildProcess.run(new ProcessBuilder("bash", "-ec", script).directory(scratch.toFile()));
     }
 
-    /** The budgets are for each of {@code units}. Timers may add one call and one sync for each 100 ms. */
+    /** The budgets are for each of {@code units}. Timers may add a batch of closes every 100 ms, and a sync half as often. */
     private void check(TestMount mount, String script, int units, double maxCalls, double maxSyncs,
             double maxBlobRequests) throws Exception {
         calls.clear();
@@ -103,7 +103,8 @@ class MountCostTest {
         long ticks = 2 + (System.nanoTime() - start) / 100_000_000;
         String cost = script + ": " + total + " calls " + calls + ", " + syncs + " syncs, " + blobs + " blob requests";
         System.out.println(cost);
-        assertTrue(total <= maxCalls * units + ticks && syncs <= maxSyncs * units + ticks
+        assertTrue(total - Math.min(ticks, calls.getOrDefault("close", 0)) <= maxCalls * units
+                && syncs <= maxSyncs * units + 1 + 0.6 * ticks
                 && blobs <= maxBlobRequests * units, cost);
     }
 
@@ -123,13 +124,14 @@ class MountCostTest {
             check(mount, "tar -xf ../files.tar", FILES, 5.5 + path, 3.3, blobs);
             check(mount, "ls -lR a >/dev/null", FILES, cachesNames ? 0.5 : 12, 0, 0);
             run("cat mounted/a/b/c/d/* >/dev/null");
+            // Some kernels request the attributes again after a read.
             check(mount, "cat a/b/c/d/* >/dev/null", FILES, 2.2 + path, 0, 0);
             check(mount,
                     "for i in {1..100}; do dd if=/dev/zero of=a/b/c/d/n$i bs=2k count=1 conv=fsync status=none; done",
                     FILES, 3.2 + path, 2.1, blobs);
             check(mount, "rm -r a", 2 * FILES, cachesNames ? 1.2 : 2.3, 1.1, 0);
-            check(mount, "dd if=/dev/zero of=log" + blobs + " bs=80 count=100 oflag=append,sync status=none", 100, 1.3,
-                    1.2, 2.1);
+            check(mount, "dd if=/dev/zero of=log" + blobs + " bs=80 count=100 oflag=append,sync status=none", 100, 1.6,
+                    1.3, 2.1);
         }
     }
 

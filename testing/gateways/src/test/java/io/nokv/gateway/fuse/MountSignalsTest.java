@@ -3,6 +3,7 @@ package io.nokv.gateway.fuse;
 import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -133,7 +134,7 @@ class MountSignalsTest {
                 stalled.await();
                 assertEquals(137, exitCode(remover.destroyForcibly()));
                 writer = shell(mounted, "echo new >f");
-                Process second = shell(mounted, "echo lost >f");
+                Process second = shell(mounted, "echo lost >g");
                 awaitRequest(writer);
                 awaitRequest(second);
                 assertEquals(137, exitCode(second.destroyForcibly()));
@@ -142,6 +143,7 @@ class MountSignalsTest {
             }
             assertEquals(0, exitCode(writer));
             assertEquals("new\n", Files.readString(file));
+            assertFalse(Files.exists(mounted.resolve("g")));
         }
     }
 }
