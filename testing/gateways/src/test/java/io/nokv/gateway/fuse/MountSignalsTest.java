@@ -133,11 +133,11 @@ class MountSignalsTest {
                 Process remover = shell(mounted, "exec rm f");
                 stalled.await();
                 assertEquals(137, exitCode(remover.destroyForcibly()));
-                writer = shell(mounted, "echo new >f");
                 Process second = shell(mounted, "echo lost >g");
-                awaitRequest(writer);
                 awaitRequest(second);
                 assertEquals(137, exitCode(second.destroyForcibly()));
+                writer = shell(mounted, "echo new >f");
+                awaitRequest(writer);
             } finally {
                 unlinks.countDown();
             }
