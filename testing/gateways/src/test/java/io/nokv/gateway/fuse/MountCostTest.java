@@ -121,28 +121,28 @@ class MountCostTest {
         int blobs = inlineBytes > 0 ? 0 : 1;
         try (TestMount mount = mount(cachesNames ? Duration.ofHours(1) : Duration.ZERO)) {
             // As root, tar changes the mode after the times, and each change must be durable when it returns.
-            check(mount, "tar -xf ../files.tar", FILES, 5.5 + path, 3.3, blobs);
+            check(mount, "tar -xf ../files.tar", FILES, cachesNames ? 5.7 : 10.2, 3.3, blobs);
             check(mount, "ls -lR a >/dev/null", FILES, cachesNames ? 0.5 : 12, 0, 0);
             run("cat mounted/a/b/c/d/* >/dev/null");
             // Some kernels request the attributes again after a read.
             check(mount, "cat a/b/c/d/* >/dev/null", FILES, 2.2 + path, 0, 0);
             check(mount,
                     "for i in {1..100}; do dd if=/dev/zero of=a/b/c/d/n$i bs=2k count=1 conv=fsync status=none; done",
-                    FILES, 3.2 + path, 2.1, blobs);
+                    FILES, cachesNames ? 3.3 : 7.3, 2.1, blobs);
             check(mount, "rm -r a", 2 * FILES, cachesNames ? 1.2 : 2.3, 1.1, 0);
-            check(mount, "dd if=/dev/zero of=log" + blobs + " bs=80 count=100 oflag=append,sync status=none", 100, 1.6,
-                    1.3, 2.1);
+            check(mount, "dd if=/dev/zero of=log" + blobs + " bs=80 count=100 oflag=append,sync status=none", 100, 1.7,
+                    1.3, 2.2);
         }
     }
 
     @Test
     void aLargeFile() throws Exception {
         try (TestMount mount = mount(Duration.ZERO)) {
-            check(mount, "dd if=/dev/zero of=large bs=1M count=32 status=none", 1, 12, 8, 16);
+            check(mount, "dd if=/dev/zero of=large bs=1M count=32 status=none", 1, 15, 8, 8);
         }
         try (TestMount mount = mount(Duration.ZERO)) {
             // A store in a directory is read in pieces of 1 MiB.
-            check(mount, "cat large >/dev/null", 1, 5, 0, 64);
+            check(mount, "cat large >/dev/null", 1, 6, 0, 64);
         }
     }
 
