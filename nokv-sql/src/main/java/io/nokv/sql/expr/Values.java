@@ -21,6 +21,9 @@ public final class Values {
         if (a instanceof Long x && b instanceof Long y) {
             return Long.compare(x, y);
         }
+        if (a instanceof Integer x && b instanceof Integer y) {
+            return Integer.compare(x, y);
+        }
         if (a instanceof String x && b instanceof String y) {
             return TextOrder.compare(x, y);
         }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.KeyValues;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -15,9 +16,11 @@ import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.TableRecord;
 import io.nokv.fsmeta.record.TableSize;
 import io.nokv.fsmeta.record.TableUsage;
+import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.lsm.Cursor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -163,8 +166,7 @@ public class StoredTableReader implements TableReader {
             byte[] prefix = prefix(table, space);
             byte[] start = from == null ? prefix : Bytes.concat(prefix, from);
             byte[] end = to == null ? Bytes.prefixEnd(prefix) : Bytes.concat(prefix, to);
-            return new Scan(view.scan(start, Bytes.ORDER.compare(start, end) < 0 ? end : start, reverse),
-                    prefix.length);
+            return new Scan(view.scan(start, Bytes.ORDER.compare(start, end) < 0 ? end : start, reverse), prefix);
         });
     }
 
@@ -211,20 +213,40 @@ public class StoredTableReader implements TableReader {
         return row == null ? TableUsage.EMPTY : NamespaceReads.decoded(key, row, TableUsage::decode);
     }
 
+    /** A scan that takes its rows from the store in batches once it proves long. */
     private final class Scan implements Cursor {
-        private final View.Rows rows;
-        private final int prefixBytes;
+        private static final int BATCH_ROWS = 64;
 
-        Scan(View.Rows rows, int prefixBytes) {
+        private final View.Rows rows;
+        private final byte[] prefix;
+        private @Nullable KeyValues batch;
+        private long steps;
+
+        /** Whether the current row is that of {@link #rows}, and otherwise its position in the batch. */
+        private boolean isOnRow;
+        private int position;
+
+        Scan(View.Rows rows, byte[] prefix) {
             this.rows = rows;
-            this.prefixBytes = prefixBytes;
+            this.prefix = prefix;
         }
 
         @Override
         public boolean next() {
             requireOpen.run();
             try {
-                return rows.next();
+                if (isOnRow && ++steps >= BATCH_ROWS) {
+                    batch = batch == null ? new KeyValues(BATCH_ROWS) : batch;
+                    batch.clear(BATCH_ROWS);
+                    rows.take(prefix, batch);
+                    isOnRow = false;
+                    position = -1;
+                }
+                if (batch != null && ++position < batch.count()) {
+                    return true;
+                }
+                isOnRow = rows.next();
+                return isOnRow;
             } catch (NokvException e) {
                 throw NamespaceException.of(e);
             }
@@ -232,12 +254,18 @@ public class StoredTableReader implements TableReader {
 
         @Override
         public byte[] key() {
+            if (!isOnRow && batch != null) {
+                return Arrays.copyOfRange(batch.keys(), batch.keyFrom()[position], batch.keyTo()[position]);
+            }
             byte[] key = rows.key();
-            return Arrays.copyOfRange(key, prefixBytes, key.length);
+            return Arrays.copyOfRange(key, prefix.length, key.length);
         }
 
         @Override
         public byte[] value() {
+            if (!isOnRow && batch != null) {
+                return Arrays.copyOfRange(batch.values(), batch.valueFrom()[position], batch.valueTo()[position]);
+            }
             try {
                 return rows.value();
             } catch (NokvException e) {
@@ -247,6 +275,7 @@ public class StoredTableReader implements TableReader {
 
         @Override
         public void close() {
+            batch = null;
             rows.close();
         }
     }
