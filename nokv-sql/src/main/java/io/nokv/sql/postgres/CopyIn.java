@@ -54,7 +54,10 @@ final class CopyIn implements CopyReceiver {
         String written = statement.source();
         String name = written.substring(written.lastIndexOf('.') + 1).replace("\"", "").strip()
                 .toLowerCase(Locale.ROOT);
-        for (SqlCatalog.Table table : catalog.tables()) {
+        boolean builtInFirst = written.replace("\"", "").matches("(?is)(.*\\.)?\\s*(nokv|all_mounts)\\s*\\.[^.]*");
+        List<List<SqlCatalog.Table>> schemas = List.of(catalog.defined(), catalog.tables());
+        for (SqlCatalog.Table table : (builtInFirst ? schemas.reversed() : schemas).stream().flatMap(List::stream)
+                .toList()) {
             if (table.name().equalsIgnoreCase(name)) {
                 return table.columns().stream().map(Column::label).toList();
             }

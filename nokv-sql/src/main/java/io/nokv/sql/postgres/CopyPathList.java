@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** COPY into the table {@code files}: a list of paths in any format of {@code nokv load}, inserted in the session's transaction. */
 final class CopyPathList implements CopyReceiver {
@@ -100,7 +101,7 @@ final class CopyPathList implements CopyReceiver {
     /** Returns whether a statement copies a list of paths. A temporary table may hide {@code files}, and binary rows are inserted as they are. */
     static boolean matches(CopyStatement statement, SqlCatalog catalog) {
         String table = statement.source().replaceAll("[\"\\s]", "").toLowerCase(Locale.ROOT);
-        boolean hidden = catalog.tables().stream()
+        boolean hidden = Stream.concat(catalog.defined().stream(), catalog.tables().stream())
                 .anyMatch(other -> other.name().equalsIgnoreCase("files") && other.type().contains("TEMPORARY"));
         boolean qualified = table.equalsIgnoreCase(catalog.schema() + ".files")
                 || catalog.twins().stream().anyMatch(schema -> table.equalsIgnoreCase(schema + ".files"));
