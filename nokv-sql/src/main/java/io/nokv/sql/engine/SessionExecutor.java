@@ -18,8 +18,8 @@ import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.api.TableLock;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.IndexChanges;
@@ -113,7 +113,11 @@ final class SessionExecutor implements SqlExecutor {
             case RelationStatement statement ->
                 new PreparedRelationStatement(sql, statement, null,
                         Definitions.mayBeSessionLocal(statement, tempCommands));
-            case null, default -> plans.prepareStatement(sql, declared);
+            case null,
+                    default ->
+                isPostgresMode && declared.isEmpty()
+                        ? LiteralStatement.prepare(sql, plans)
+                        : plans.prepareStatement(sql, declared);
         };
     }
 
@@ -155,6 +159,9 @@ final class SessionExecutor implements SqlExecutor {
                 case PreparedIndexStatement prepared -> changeIndexes(prepared.statement(), statementId, timeoutMillis);
                 case PreparedRelationStatement prepared -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
                         () -> define(prepared, parameters, statementId, timeoutMillis));
+                case LiteralStatement literal ->
+                    plans.run(literal.shared(), each -> bind(literal.bind(parameters), each.plan()),
+                            each -> run(each, literal.bind(parameters), statementId, maxRows, timeoutMillis));
                 default -> plans.run((Prepared) statement, each -> bind(parameters, each.plan()),
                         each -> run(each, parameters, statementId, maxRows, timeoutMillis));
             };

@@ -10,7 +10,9 @@ import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.api.SqlSession;
 import io.nokv.testing.Tier;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -172,6 +174,38 @@ final class TablePlansTest {
         check(600, 3,
                 "SELECT count(*) FROM %s WHERE (b.id = j.id AND j.id < 9 AND class = 1) OR (b.id = j.id AND j.id = 10 AND class = 2)",
                 "jobs j", "boxes b");
+    }
+
+    @Test
+    void spillingAndParallelScansGiveTheSameRows() {
+        SqlEngine.SessionOptions options = new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester");
+        try (NokvSqlEngine small = NokvSqlEngine.open(SQL.fs.namespace(), SQL.ports, 1 << 20, Long.MAX_VALUE, null);
+                NokvSqlEngine dividing = NokvSqlEngine.openDividing(SQL.fs.namespace(), SQL.ports);
+                SqlSession spills = small.open(options);
+                SqlSession divides = dividing.open(options)) {
+            for (String rest : List.of("boxes b WHERE class > 0",
+                    "boxes a JOIN boxes b ON a.x = b.x JOIN classes c ON c.id = a.class",
+                    "boxes a LEFT JOIN boxes b ON a.class = b.class AND a.x = b.x",
+                    "(SELECT x FROM boxes UNION ALL SELECT 1) a JOIN boxes b USING (x)")) {
+                String query = "SELECT count(*), sum(b.id), max(b.path) FROM " + rest;
+                assertEquals(SQL.rows(query), SQL.rows(spills, query), query);
+                assertEquals(SQL.rows(query), SQL.rows(divides, query), query);
+            }
+        }
+    }
+
+    @Test
+    void aSampleRaisesNoErrorForARowThatTheJoinDoesNotRead() {
+        check(100, 1, "SELECT count(*) FROM %s WHERE j.id = 50 AND b.id = j.id AND 100 / b.x > 0", "jobs j", "boxes b");
+    }
+
+    @Test
+    void maintenanceClausesAreCheckedAndHaveNoEffect() {
+        SQL.update("CREATE TABLE filled (id int) WITH (fillfactor = 70)");
+        assertEquals("22023", SQL.state("CREATE TABLE other (id int) WITH (fillfactor = 7)"));
+        assertEquals("0A000", SQL.state("CREATE TABLE other (id int) WITH (oids = true)"));
+        assertEquals(0, SQL.update("VACUUM (FULL, ANALYZE true) filled (id)"));
+        assertEquals("42P01", SQL.state("VACUUM FREEZE other"));
     }
 
     private static final class CountingStore extends ForwardingTxnRunner {
