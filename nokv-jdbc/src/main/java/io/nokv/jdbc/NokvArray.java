@@ -63,7 +63,11 @@ final class NokvArray implements java.sql.Array {
                 : classes.isEmpty() && array instanceof NokvArray own
                         ? ArrayElementType.named(own.typeName)
                         : ArrayElementType.OTHER;
-        if (!DECLARABLE.contains(type)) {
+        boolean hasMicros = false;
+        for (Object element : elements) {
+            hasMicros |= element instanceof Timestamp t && connection.sendsMicros(t.getNanos());
+        }
+        if (hasMicros || !DECLARABLE.contains(type)) {
             return TypedValue.ofSerial(Rep.STRING, text(elements, new StringBuilder()).toString());
         }
         TimeZone zone = type == ArrayElementType.DATE ? TimeZone.getDefault() : TimeZone.getTimeZone("UTC");

@@ -27,6 +27,8 @@ final class NokvConnection extends RefusingConnection {
     private final ClientMeta client;
     private final DatabaseLink link;
     private final SessionTimes times;
+    /** Null until it is needed. */
+    private Boolean isPostgresMode;
     private final AtomicInteger lastSavepoint = new AtomicInteger();
 
     NokvConnection(NokvDriver driver, NokvFactory factory, String url, Properties info, DatabaseLink link,
@@ -333,5 +335,16 @@ final class NokvConnection extends RefusingConnection {
     ResultSet runPrepared(NokvPreparedStatement statement, boolean update) throws SQLException {
         return executeQueryInternal(statement, update ? null : statement.signature(), null,
                 new QueryState(statement.signature().sql), update);
+    }
+
+    /** Returns whether a time with these nanoseconds must be sent with its microseconds. Only PostgreSQL mode keeps them, and has the schema PUBLIC. */
+    boolean sendsMicros(int nanos) throws SQLException {
+        if (nanos % 1_000_000 == 0) {
+            return false;
+        }
+        if (isPostgresMode == null) {
+            isPostgresMode = "PUBLIC".equals(getSchema());
+        }
+        return isPostgresMode;
     }
 }

@@ -27,6 +27,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Period;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
@@ -182,7 +183,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     /** A Timestamp is an instant, so that neither calendars nor the zone of the program change it. */
     @Override
     public void setTimestamp(int index, Timestamp x) throws SQLException {
-        set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, x == null ? null : x.getTime());
+        set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, x == null ? null : sent(instant(x)));
     }
 
     @Override
@@ -213,7 +214,9 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     /** @param x a LocalDateTime, LocalDate or LocalTime, or null */
     private void setLocal(int index, Temporal x) throws SQLException {
         if (x instanceof LocalDateTime t) {
-            set(index, ColumnMetaData.Rep.JAVA_UTIL_DATE, SessionTimes.wall(t));
+            set(index, ColumnMetaData.Rep.JAVA_UTIL_DATE, sent(t.toInstant(ZoneOffset.UTC)));
+        } else if (x instanceof LocalTime t && owner.sendsMicros(t.getNano())) {
+            setString(index, t.toString());
         } else if (x instanceof LocalDate d) {
             set(index, ColumnMetaData.Rep.JAVA_SQL_DATE, Math.toIntExact(d.toEpochDay()));
         } else {
@@ -226,7 +229,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     public void setObject(int index, Object x) throws SQLException {
         Instant instant = instant(x);
         if (instant != null) {
-            set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, instant.toEpochMilli());
+            set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, sent(instant));
         } else if (x instanceof LocalDateTime || x instanceof LocalDate || x instanceof LocalTime) {
             setLocal(index, (Temporal) x);
         } else if (x instanceof Duration || x instanceof Period || x instanceof UUID) {
@@ -291,6 +294,10 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         setObject(index, x, Errors.given(type, "the type").getVendorTypeNumber(), scale);
     }
 
+    private long sent(Instant instant) throws SQLException {
+        return owner.sendsMicros(instant.getNano()) ? SessionTimes.withMicros(instant) : instant.toEpochMilli();
+    }
+
     /** Null when it is none. */
     private static Instant instant(Object x) {
         if (x instanceof Instant i) {
@@ -300,7 +307,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         } else if (x instanceof ZonedDateTime t) {
             return t.toInstant();
         } else if (x instanceof java.util.Date d && !(x instanceof Date) && !(x instanceof Time)) {
-            return Instant.ofEpochMilli(d.getTime());
+            return Instant.ofEpochMilli(d.getTime()).plusNanos(d instanceof Timestamp t ? t.getNanos() % 1_000_000 : 0);
         }
         return null;
     }

@@ -2,6 +2,7 @@ package io.nokv.jdbc;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.sql.Array;
 import java.sql.Date;
 import java.sql.ResultSetMetaData;
@@ -127,19 +128,19 @@ final class NokvResultSet extends LabeledResultSet {
                 if (instant == Long.MAX_VALUE || instant == Long.MIN_VALUE) {
                     return infinity(instant);
                 }
-                return wasNull() ? null : times.text(instant);
+                return wasNull() ? null : times.text(exact(column));
             }
             case Types.DATE -> {
                 long day = super.getLong(column);
                 return day == Integer.MAX_VALUE || day == Integer.MIN_VALUE ? infinity(day) : super.getString(column);
             }
             case Types.TIME -> {
-                long millis = super.getLong(column);
+                Instant time = exact(column);
                 String text = super.getString(column);
                 // Avatica shows the digits that the type announces.
-                return wasNull() || millis % 1000 == 0
+                return wasNull() || time.getNano() == 0
                         ? text
-                        : SessionTimes.text(LocalTime.ofNanoOfDay(millis * NANOS));
+                        : SessionTimes.text(LocalTime.ofInstant(exact(column), ZoneOffset.UTC));
             }
             default -> {
                 return super.getString(column);
@@ -226,8 +227,10 @@ final class NokvResultSet extends LabeledResultSet {
     @Override
     public Timestamp getTimestamp(int column, Calendar calendar) throws SQLException {
         if (type(column) == Types.TIMESTAMP) {
-            long instant = super.getLong(column);
-            return wasNull() ? null : new Timestamp(instant);
+            Instant instant = exact(column);
+            return wasNull()
+                    ? null
+                    : instant.getNano() % NANOS == 0 ? new Timestamp(instant.toEpochMilli()) : Timestamp.from(instant);
         }
         LocalDateTime local = local(column, calendar);
         return local == null ? null : times.timestamp(local, calendar);
@@ -270,10 +273,20 @@ final class NokvResultSet extends LabeledResultSet {
             return null;
         }
         return switch (type) {
-            case Types.TIMESTAMP -> times.local(value, calendar);
+            case Types.TIMESTAMP -> times.local(exact(column), calendar);
             case Types.DATE -> LocalDate.ofEpochDay(value).atStartOfDay();
-            default -> LocalDate.EPOCH.atStartOfDay().plusNanos(value * NANOS);
+            default -> LocalDateTime.ofInstant(exact(column), ZoneOffset.UTC);
         };
+    }
+
+    /** Returns a TIMESTAMP, or a TIME on 1 January 1970, with its fraction of a millisecond. Returns the epoch for NULL. */
+    private Instant exact(int column) throws SQLException {
+        BigDecimal millis = super.getBigDecimal(column);
+        if (millis == null) {
+            return Instant.EPOCH;
+        }
+        BigDecimal whole = millis.setScale(0, RoundingMode.FLOOR);
+        return Instant.ofEpochMilli(whole.longValue()).plusNanos(millis.subtract(whole).movePointRight(6).longValue());
     }
 
     private <T> T refuse(int column, Class<?> type) throws SQLException {
@@ -378,7 +391,7 @@ final class NokvResultSet extends LabeledResultSet {
         int sqlType = type(column);
         if (type == LocalTime.class && sqlType == Types.TIME) {
             long millis = super.getLong(column);
-            return millis == DAY_MILLIS ? LAST : LocalTime.ofNanoOfDay(millis * NANOS);
+            return millis == DAY_MILLIS ? LAST : LocalTime.ofInstant(exact(column), ZoneOffset.UTC);
         }
         boolean date = sqlType == Types.TIMESTAMP || sqlType == Types.DATE;
         if (date && (type == LocalDateTime.class || type == LocalDate.class)
@@ -392,7 +405,7 @@ final class NokvResultSet extends LabeledResultSet {
                 || type != Instant.class && type != OffsetDateTime.class && type != ZonedDateTime.class) {
             return refuse(column, type);
         }
-        Instant instant = Instant.ofEpochMilli(super.getLong(column));
+        Instant instant = exact(column);
         return type == Instant.class
                 ? instant
                 : type == OffsetDateTime.class ? instant.atOffset(ZoneOffset.UTC) : instant.atZone(times.zone());

@@ -8,7 +8,6 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Calendar;
@@ -23,6 +22,7 @@ import java.util.TimeZone;
  * @param zone of the session
  */
 record SessionTimes(ZoneId zone) {
+    private static final long MICROS_BIAS = 1L << 62;
     private static final DateTimeFormatter TEXT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
     private static final DateTimeFormatter TIME_TEXT = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
@@ -39,19 +39,19 @@ record SessionTimes(ZoneId zone) {
      * As the server would write it: of a local time that is there twice, the first one has its offset, for without one the
      * text means the second.
      */
-    String text(long instant) {
-        ZonedDateTime time = Instant.ofEpochMilli(instant).atZone(zone);
+    String text(Instant instant) {
+        ZonedDateTime time = instant.atZone(zone);
         boolean firstOfTwo = !time.withLaterOffsetAtOverlap().getOffset().equals(time.getOffset());
-        return TEXT.format(time) + (firstOfTwo ? time.getOffset().getId() : "");
+        return TEXT.format(time) + micros(time.getNano()) + (firstOfTwo ? time.getOffset().getId() : "");
     }
 
     static String text(LocalTime time) {
-        return TIME_TEXT.format(time);
+        return TIME_TEXT.format(time) + micros(time.getNano());
     }
 
     /** What clocks show at the instant, in the calendar's zone or the session's. */
-    LocalDateTime local(long instant, Calendar calendar) {
-        return LocalDateTime.ofInstant(Instant.ofEpochMilli(instant), zone(calendar));
+    LocalDateTime local(Instant instant, Calendar calendar) {
+        return LocalDateTime.ofInstant(instant, zone(calendar));
     }
 
     /** The instant at which clocks show it, in the calendar's zone or the session's. */
@@ -85,8 +85,14 @@ record SessionTimes(ZoneId zone) {
         return local.atZone(zone).withLaterOffsetAtOverlap().toInstant().toEpochMilli();
     }
 
-    /** Milliseconds of what clocks show, as if they were in UTC: how a local time travels. */
-    static long wall(LocalDateTime local) {
-        return local.toInstant(ZoneOffset.UTC).toEpochMilli();
+    private static String micros(int nanos) {
+        return nanos % 1_000_000 == 0 ? "" : String.format(Locale.ROOT, "%03d", nanos / 1_000 % 1_000);
+    }
+
+    /** Returns the number that carries a timestamp with its microseconds. Avatica's protocol has only a long, so a bias marks the unit. */
+    static long withMicros(Instant instant) {
+        return Math.abs(instant.getEpochSecond()) >= MICROS_BIAS / 2_000_000
+                ? instant.toEpochMilli()
+                : MICROS_BIAS + instant.getEpochSecond() * 1_000_000 + (instant.getNano() + 500) / 1_000;
     }
 }

@@ -77,6 +77,11 @@ public record Column(String label, String table, Type type, int precision, int s
             return element;
         }
 
+        /** Returns whether the values or their elements have a time of day. One with a fraction of a millisecond is a BigDecimal. */
+        public boolean hasTimes() {
+            return element != null ? element.hasTimes() : this == TIMESTAMP || this == LOCAL_TIMESTAMP || this == TIME;
+        }
+
         /** Returns whether this is {@code regclass} or one of its relatives. */
         public boolean isObjectName() {
             return compareTo(REGCLASS) >= 0 && compareTo(REGROLE) <= 0;

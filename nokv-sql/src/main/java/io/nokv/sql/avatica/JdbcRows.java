@@ -4,18 +4,19 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.LocalTimes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.type.DataType;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A result whose values are converted to the types that JDBC has. Avatica's own client receives timestamps as local times. */
+/** A result whose values are converted to the types that JDBC has. Avatica's own client receives timestamps as local times, in whole milliseconds. */
 record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) implements SqlResult {
     /** Returns the result itself if no value needs a conversion. */
     static SqlResult of(SqlResult result, List<Column> columns, OpenOptions client) {
         for (Column column : columns) {
             DataType type = DataTypes.of(column.type());
-            if (type.jdbcCarrier() != type.id() || isShifted(type, client)) {
+            if (type.jdbcCarrier() != type.id() || (type.id().hasTimes() && !client.instants())) {
                 return new JdbcRows(result, columns.stream().map(each -> DataTypes.of(each.type())).toList(), client);
             }
         }
@@ -43,6 +44,9 @@ record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) impl
         for (int i = 0; i < row.length; i++) {
             if (row[i] != null) {
                 Object value = types.get(i).toJdbc(row[i], client.zone());
+                if (!client.instants() && types.get(i).jdbcCarrier().hasTimes()) {
+                    value = TimeValues.limit(types.get(i).jdbcCarrier(), value, false);
+                }
                 converted[i] = isShifted(types.get(i), client) ? LocalTimes.wall((Long) value, client.zone()) : value;
             }
         }

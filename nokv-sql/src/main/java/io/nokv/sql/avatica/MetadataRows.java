@@ -138,6 +138,7 @@ final class MetadataRows {
             case INTEGER, BIGINT -> 0;
             case DECIMAL -> c.scale();
             case TIMESTAMP -> c.precision();
+            case LOCAL_TIMESTAMP, TIME -> c.precision() > 0 ? (Integer) c.precision() : null;
             default -> null;
         };
         Integer radix = switch (c.type()) {

@@ -565,11 +565,14 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     @Override
     public Map<DatabaseProperty, Object> getDatabaseProperties(ConnectionHandle ch) {
-        return on(ch.id, _ -> {
+        return on(ch.id, c -> {
             Map<DatabaseProperty, Object> map = new EnumMap<>(DatabaseProperty.class);
             map.put(DatabaseProperty.GET_DATABASE_PRODUCT_NAME, "NoKV");
             map.put(DatabaseProperty.GET_DATABASE_PRODUCT_VERSION, options.productVersion());
-            map.put(DatabaseProperty.GET_DEFAULT_TRANSACTION_ISOLATION, Connection.TRANSACTION_REPEATABLE_READ);
+            map.put(DatabaseProperty.GET_DEFAULT_TRANSACTION_ISOLATION,
+                    c.session.builtInCatalog().separatesSchemas()
+                            ? Connection.TRANSACTION_READ_COMMITTED
+                            : Connection.TRANSACTION_REPEATABLE_READ);
             map.put(DatabaseProperty.GET_NUMERIC_FUNCTIONS, "ABS,ACOS,ASIN,ATAN,ATAN2,CEILING,COS,COT,DEGREES,EXP,"
                     + "FLOOR,LOG,LOG10,MOD,PI,POWER,RADIANS,ROUND,SIGN,SIN,SQRT,TAN,TRUNCATE");
             map.put(DatabaseProperty.GET_STRING_FUNCTIONS, "ASCII,CHAR,CHAR_LENGTH,CHARACTER_LENGTH,CONCAT,LCASE,LEFT,"

@@ -11,6 +11,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,6 +28,8 @@ import org.apache.calcite.avatica.util.ByteString;
  */
 record Parameters(List<Object> values, List<Column.Type> types) {
     private static final int DAY_MILLIS = 86_400_000;
+    /** NoKV's driver adds this to a count of microseconds. No finite timestamp has half as many milliseconds. */
+    private static final long MICROS_BIAS = 1L << 62;
 
     /**
      * @param count parameters of the statement
@@ -110,7 +113,7 @@ record Parameters(List<Object> values, List<Column.Type> types) {
     private static Object plain(TypedValue typed, boolean instants) {
         Object local = typed.toLocal();
         return switch (typed.type) {
-            case JAVA_SQL_TIMESTAMP -> instants ? Instant.ofEpochMilli((Long) local) : localTime((Long) local);
+            case JAVA_SQL_TIMESTAMP -> instants ? instant((Long) local) : localTime((Long) local);
             case JAVA_UTIL_DATE -> localTime((Long) local);
             case JAVA_SQL_DATE -> LocalDate.ofEpochDay((Integer) local);
             case JAVA_SQL_TIME -> LocalTime.ofNanoOfDay(Math.floorMod((Integer) local, DAY_MILLIS) * 1_000_000L);
@@ -135,6 +138,12 @@ record Parameters(List<Object> values, List<Column.Type> types) {
     }
 
     private static LocalDateTime localTime(long asIfInUtc) {
-        return LocalDateTime.ofInstant(Instant.ofEpochMilli(asIfInUtc), ZoneOffset.UTC);
+        return LocalDateTime.ofInstant(instant(asIfInUtc), ZoneOffset.UTC);
+    }
+
+    private static Instant instant(long sent) {
+        return sent > MICROS_BIAS / 2 && sent - MICROS_BIAS < MICROS_BIAS / 2
+                ? Instant.EPOCH.plus(sent - MICROS_BIAS, ChronoUnit.MICROS)
+                : Instant.ofEpochMilli(sent);
     }
 }

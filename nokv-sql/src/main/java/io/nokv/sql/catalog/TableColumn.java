@@ -116,6 +116,37 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
 
     /** As DatabaseMetaData shows it. */
     public Column shown(String table) {
-        return new Column(name, table, id, precision, scale, nullable, remarks);
+        return hasExactTimes()
+                ? new Column(name, table, id, timeDigits(), 0, nullable, remarks)
+                : new Column(name, table, id, precision, scale, nullable, remarks);
+    }
+
+    /**
+     * Returns the stored {@code scale} of a time column that is created in PostgreSQL mode. Other time columns have 0.
+     *
+     * @param digits the declared precision from 0 to 6, or -1 for none
+     */
+    public static int timeScale(int digits) {
+        return digits + 2;
+    }
+
+    /** Returns whether the column rounds times to {@link #timeDigits}. Other columns cut them to milliseconds. */
+    public boolean hasExactTimes() {
+        return scale > 0 && id.hasTimes();
+    }
+
+    /** Returns the digits of a second's fraction that a time column keeps. */
+    public int timeDigits() {
+        return !hasExactTimes() ? 3 : modifier() < 0 ? 6 : modifier();
+    }
+
+    /** Returns PostgreSQL's type modifier, or -1. */
+    public int modifier() {
+        return hasExactTimes() ? scale - timeScale(0) : PostgresType.modifier(id, precision, scale);
+    }
+
+    /** Returns the type whose encoding the column's keys have. */
+    public Column.Type keyType() {
+        return !hasExactTimes() ? id : id.element() == null ? Column.Type.DECIMAL : Column.Type.DECIMAL_ARRAY;
     }
 }

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.ContentColumnReader;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.scratch.RowSet;
@@ -284,7 +285,7 @@ final class EntryChanges {
         }
         Object millis = notNull ? rows.givenNotNull(row, column) : rows.given(row, column);
         try {
-            return millis == null ? null : (Long) Math.multiplyExact((Long) millis, 1_000_000L);
+            return millis == null ? null : (Long) Math.multiplyExact(TimeValues.millis(millis), 1_000_000L);
         } catch (ArithmeticException _) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
                     .failure(column + " is out of range; it must be between the years 1678 and 2261");

@@ -6,6 +6,7 @@ import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.Computed;
@@ -129,7 +130,10 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
             return value;
         }
         ArrayType target = (ArrayType) DataTypes.of(type);
-        return Computed.ofSession("NOKV_ARRAY_OF", (values, frame) -> parse((String) values[0], target, frame.zone()))
+        return Computed
+                .ofSession("NOKV_ARRAY_OF",
+                        (values, frame) -> TimeValues.limit(target.id(),
+                                parse((String) values[0], target, frame.zone()), frame))
                 .build(rex, rex.getTypeFactory().createTypeWithNullability(type, true), List.of(value));
     }
 

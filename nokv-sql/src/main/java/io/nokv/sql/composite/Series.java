@@ -11,6 +11,7 @@ import static io.nokv.sql.api.Column.Type.TIMESTAMP;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
@@ -62,8 +63,9 @@ final class Series {
     private static Signature times(Column.Type type) {
         return Signature.of(type.array(), List.of(type, type, INTERVAL), Computed.ofSession(NAME, (v, frame) -> {
             Interval step = (Interval) v[2];
-            return series((Long) v[0], v[1], step.compareTo(Interval.ZERO),
-                    time -> DateTimes.plus(time, step, type == TIMESTAMP ? frame.zone() : ZoneOffset.UTC),
+            return series(v[0], v[1], step.compareTo(Interval.ZERO),
+                    time -> TimeValues.limit(type,
+                            DateTimes.plus(time, step, type == TIMESTAMP ? frame.zone() : ZoneOffset.UTC), frame),
                     time -> time);
         }));
     }

@@ -7,6 +7,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.VersionTime;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.typing.Coercions;
@@ -81,8 +82,8 @@ public final class VersionFunctions {
 
     /** @param isArgument whether the version goes to a table function, which can follow a renamed directory */
     private static Object version(Object[] arguments, Frame frame, boolean isArgument) {
-        if (arguments[0] instanceof Long time) {
-            return frame.versionAsOf(time);
+        if (arguments[0] instanceof Number time) {
+            return frame.versionAsOf(TimeValues.millis(time));
         }
         Execution x = (Execution) frame;
         return x.memos().<Map<Request, Long>>stateOf(Request.class, HashMap::new).computeIfAbsent(

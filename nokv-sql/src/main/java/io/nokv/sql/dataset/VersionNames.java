@@ -12,6 +12,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.TimeValues;
 import java.time.ZoneId;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
@@ -70,7 +71,7 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
             return (Long) DataTypes.of(Column.Type.BIGINT).parse(text, zone);
         }
         if (TIME.matcher(text).matches()) {
-            return versionAt.applyAsLong((Long) DataTypes.of(Column.Type.TIMESTAMP).parse(text, zone));
+            return versionAt.applyAsLong(TimeValues.millis(DataTypes.of(Column.Type.TIMESTAMP).parse(text, zone)));
         }
         throw SqlState.SNAPSHOT_NOT_FOUND.failure(
                 "mount " + in + " has no snapshot with the label '" + Casts.shorten(text)

@@ -30,6 +30,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.expr.RelativeTimes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationStatement;
@@ -264,6 +265,11 @@ final class SessionExecutor implements SqlExecutor {
                         context.state().zone()),
                 plan.parameters(), context.state().zone(),
                 engine.serverMemory().rows());
+        for (int i = 0; i < bound.length; i++) {
+            if (bound[i] != null && plan.parameters().get(i).hasTimes()) {
+                bound[i] = TimeValues.limit(plan.parameters().get(i), bound[i], isPostgresMode);
+            }
+        }
         return plan.hasPart(part -> part.returning() != null)
                 ? Arrays.copyOf(bound, bound.length + ReturningClause.PARAMETERS)
                 : bound;

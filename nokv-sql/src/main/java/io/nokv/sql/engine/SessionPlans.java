@@ -84,6 +84,10 @@ final class SessionPlans {
         }
     }
 
+    ColumnRules columnRules() {
+        return new ColumnRules(context);
+    }
+
     SearchPath searchPath() {
         return context.searchPath();
     }

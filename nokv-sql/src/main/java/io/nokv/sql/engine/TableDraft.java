@@ -142,7 +142,8 @@ final class TableDraft {
     /** Adds the columns of a query, without lengths and constraints. {@code names} rename the first ones. */
     void addResult(List<Column> result, List<String> names) {
         for (Column column : renamed(result, names)) {
-            addField(column.label(), column).setColumn(storable(column), 0, 0, true);
+            addField(column.label(), column).setColumn(storable(column), 0,
+                    plans.columnRules().scale(column.type(), 0, ""), true);
         }
     }
 
@@ -181,6 +182,9 @@ final class TableDraft {
         for (int i = 0; i < model.fields().size(); i++) {
             TableDefinition.Field original = model.fields().get(i);
             Field field = fields.get(i);
+            if (model.columns().get(i).hasExactTimes()) {
+                field.column = model.columns().get(i);
+            }
             SequenceDefinition sequence = original.sequence();
             // Only temporary tables can share a sequence.
             boolean sharesDefault = like.withDefaults() && (sequence == null || (temporary && model.isTemporary()));
@@ -204,6 +208,7 @@ final class TableDraft {
         for (int i = 0; i < specs.size(); i++) {
             RelationStatement.ColumnSpec spec = specs.get(i);
             Field field = addField(spec.name(), types.get(i));
+            setType(field, types.get(i), spec.type());
             field.setNullable(!spec.notNull());
             field.identity = spec.identity();
             if (spec.sequence() != null) {
@@ -222,7 +227,8 @@ final class TableDraft {
         Column.Type element = column.id().element();
         Column.Type scalar = element == null ? column.id() : element;
         boolean ignoresModifiers = switch (scalar) {
-            case TIME, TIMESTAMP, LOCAL_TIMESTAMP, INTERVAL -> true;
+            case TIME, TIMESTAMP, LOCAL_TIMESTAMP -> !column.hasExactTimes();
+            case INTERVAL -> true;
             case DECIMAL, VARCHAR -> element != null || column.precision() <= 0;
             default -> false;
         };
@@ -231,14 +237,15 @@ final class TableDraft {
 
     private Field addField(String name, Column type) {
         Field field = new Field(nextId++, spelling(name), TableColumn.of(name, Column.Type.TEXT, 0, 0, true));
-        setType(field, type);
+        setType(field, type, "");
         fields.add(field);
         return field;
     }
 
-    private static void setType(Field field, Column type) {
+    private void setType(Field field, Column type, String declared) {
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
-        field.setColumn(storable(type), bounded ? type.precision() : 0, type.scale(), field.column.nullable());
+        field.setColumn(storable(type), bounded ? type.precision() : 0,
+                plans.columnRules().scale(type.type(), type.scale(), declared), field.column.nullable());
     }
 
     private static Column.Type storable(Column column) {
@@ -382,12 +389,16 @@ final class TableDraft {
 
     private void changeType(Field field, Alteration.SetType set) {
         TableColumn old = field.column;
-        setType(field, typesOf(List.of(cast(null, set.type()))).getFirst());
+        setType(field, typesOf(List.of(cast(null, set.type()))).getFirst(), set.type());
         TableColumn now = field.column;
+        if (set.using() == null) {
+            plans.columnRules().checkConversion(old, now, set.type());
+        }
         boolean keepsValues = (old.id() == now.id() || (TEXTS.contains(old.id()) && TEXTS.contains(now.id())))
                 && (now.precision() <= 0
                         || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
-        convertsRows |= set.using() != null || !keepsValues;
+        convertsRows |= set.using() != null || !keepsValues || now.hasExactTimes() != old.hasExactTimes()
+                || now.timeDigits() < old.timeDigits();
         field.source = converted(Objects.requireNonNullElse(set.using(), field.source), set.type(), now.id());
         SequenceDefinition sequence = field.sequence;
         if (sequence != null && field.identity != Identity.NONE) {

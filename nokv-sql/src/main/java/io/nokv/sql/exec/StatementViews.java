@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,7 +96,7 @@ public final class StatementViews {
         if (timestamp == null) {
             throw SqlState.NULL_NOT_ALLOWED.failure("the timestamp in FOR SYSTEM_TIME AS OF must not be NULL");
         }
-        return tablesAt(frame.versionAsOf((Long) timestamp));
+        return tablesAt(frame.versionAsOf(TimeValues.millis(timestamp)));
     }
 
     public NamespaceView tablesAt(long version) {

@@ -63,6 +63,17 @@ public final class Casts {
 
     /** Returns the expression that casts {@code value}, which {@code operand} computes. A constant is converted once. */
     public static Expr compile(RexNode operand, Expr value, RelDataType to, Dialect dialect) {
+        Expr exact = compileExact(operand, value, to, dialect);
+        Column.Type target = NamedType.idOf(to);
+        Column.Type source = NamedType.idOf(operand.getType());
+        if (target == null || !target.hasTimes() || (source != null && source.hasTimes())) {
+            return exact;
+        }
+        Expr limited = (row, frame) -> TimeValues.limit(target, exact.eval(row, frame), frame);
+        return operand instanceof RexLiteral && target.element() != null ? (_, frame) -> frame.once(limited) : limited;
+    }
+
+    private static Expr compileExact(RexNode operand, Expr value, RelDataType to, Dialect dialect) {
         Cast cast = of(operand.getType(), to, dialect);
         boolean zoned = usesZone(operand.getType(), to);
         if (usesClock(operand, to)) {
@@ -186,18 +197,19 @@ public final class Casts {
             case REAL -> (value, _) -> toReal(toDouble(value));
             case DOUBLE -> (value, _) -> toDouble(value);
             case BOOLEAN -> (value, _) -> toBoolean(value);
-            case INTERVAL -> (value, _) -> new Interval(0, 0, (Integer) value * 1_000L);
-            case DATE -> (value, zone) -> LocalTimes.date((Long) value, zone);
+            case INTERVAL -> (value, _) -> new Interval(0, 0, TimeValues.microOfDay(value));
+            case DATE -> (value, zone) -> LocalTimes.date(TimeValues.millis(value), zone);
             case TIME -> (value, zone) -> value instanceof Interval interval
                     ? DateTimes.timeOfDay(interval.micros())
-                    : LocalTimes.timeOfDay((Long) value, zone);
+                    : TimeValues.time(LocalTimes.timeOfDay(TimeValues.millis(value), zone) * 1_000_000L
+                            + TimeValues.nanos(value));
             case TIMESTAMP, LOCAL_TIMESTAMP -> switch (from) {
                 case DATE -> (value, zone) -> {
                     long start = LocalTimes.startOf((Integer) value, zone);
                     return Infinity.is(start) ? start : DateTimes.checked(start);
                 };
-                case LOCAL_TIMESTAMP -> (value, zone) -> LocalTimes.ofWall((Long) value, zone);
-                case TIMESTAMP -> (value, zone) -> LocalTimes.wall((Long) value, zone);
+                case LOCAL_TIMESTAMP -> (value, zone) -> TimeValues.ofWall(value, zone);
+                case TIMESTAMP -> (value, zone) -> TimeValues.wall(value, zone);
                 case TIME ->
                     throw SqlState.DATATYPE_MISMATCH
                             .failure("cannot cast TIME to TIMESTAMP, because a TIME has no date");
@@ -226,7 +238,7 @@ public final class Casts {
             default -> switch (type.id()) {
                 case BOOLEAN -> (value, _) -> value.toString();
                 case DOUBLE -> postgres ? type::format : (value, _) -> Double.toString(((Number) value).doubleValue());
-                case TIMESTAMP -> postgres ? type::format : (value, zone) -> LocalTimes.text((Long) value, zone);
+                case TIMESTAMP -> postgres ? type::format : (value, zone) -> LocalTimes.text(value, zone);
                 default -> type::format;
             };
         };

@@ -4,6 +4,8 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.TimeField;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -67,29 +69,36 @@ public final class DateTimes {
     }
 
     /** Returns a TIME, or fails with 22008. */
-    public static int time(int hour, int minute, double second) {
+    public static Number time(int hour, int minute, double second) {
         double micros = Math.rint(second * Interval.SECOND) + minute * Interval.MINUTE + hour * Interval.HOUR;
         if (hour < 0 || minute < 0 || minute > 59 || !(second >= 0 && second <= 60) || micros > Interval.DAY) {
             throw outOfRange("time field value");
         }
-        return (int) (micros / 1_000);
+        return TimeValues.time((long) micros * 1_000);
     }
 
-    public static long ofEpochSeconds(double seconds) {
+    public static Number ofEpochSeconds(double seconds) {
         double micros = Math.rint((seconds - POSTGRES_EPOCH / 1_000.0) * Interval.SECOND);
         if (!(Math.abs(micros) < 0x1p63)) {
             throw outOfRange("timestamp");
         }
-        return checked(Math.floorDiv((long) micros, 1_000) + POSTGRES_EPOCH);
+        return plusMicros(POSTGRES_EPOCH, (long) micros);
     }
 
     /** Returns the TIME that is so many microseconds after some midnight. */
-    public static int timeOfDay(long micros) {
-        return (int) (Math.floorMod(micros, Interval.DAY) / 1_000);
+    public static Number timeOfDay(long micros) {
+        return TimeValues.time(Math.floorMod(micros, Interval.DAY) * 1_000);
     }
 
-    /** Adds the months, then the days, then the time. Digits beyond milliseconds are cut off. */
-    public static long plus(long instant, Interval interval, ZoneId zone) {
+    /** Returns the timestamp that is some microseconds after a finite one, or fails with 22008. */
+    public static Number plusMicros(Object timestamp, long micros) {
+        return TimeValues.timestamp(checked(TimeValues.millis(timestamp) + Math.floorDiv(micros, 1_000)),
+                TimeValues.nanos(timestamp) + Math.floorMod(micros, 1_000) * 1_000L);
+    }
+
+    /** Adds the months, then the days, then the time. */
+    public static Number plus(Object timestamp, Interval interval, ZoneId zone) {
+        long instant = TimeValues.millis(timestamp);
         if (Infinity.is(instant)) {
             return instant;
         }
@@ -100,13 +109,22 @@ public final class DateTimes {
         if (interval.days() != 0) {
             result = checked(LocalTimes.instant(LocalTimes.local(result, zone).plusDays(interval.days()), zone));
         }
-        return checked(result + Math.floorDiv(interval.micros(), 1_000));
+        return plusMicros(TimeValues.timestamp(result, TimeValues.nanos(timestamp)), interval.micros());
     }
 
     /** Returns {@code a - b} in days of 24 hours and the rest. */
-    public static Interval between(long a, long b) {
-        long millis = difference(a, b);
-        return Interval.of(0, millis / DAY_MILLIS, millis % DAY_MILLIS * 1_000);
+    public static Interval between(Object a, Object b) {
+        if (Values.compare(a, b) < 0) {
+            return between(b, a).negate();
+        }
+        Number length = exactDifference(a, b);
+        long millis = TimeValues.millis(length);
+        return Interval.of(0, millis / DAY_MILLIS, millis % DAY_MILLIS * 1_000 + TimeValues.nanos(length) / 1_000);
+    }
+
+    private static Number exactDifference(Object a, Object b) {
+        return TimeValues.timestamp(difference(TimeValues.millis(a), TimeValues.millis(b)),
+                TimeValues.nanos(a) - TimeValues.nanos(b));
     }
 
     /** Returns {@code a - b} in milliseconds. Fails with 22008 for an infinite time, because intervals are finite. */
@@ -115,9 +133,10 @@ public final class DateTimes {
     }
 
     /** Returns {@code to - from} in the years, months and days of the calendar. */
-    public static Interval age(long to, long from, ZoneId zone) {
-        LocalDateTime late = LocalTimes.local(Math.max(to, from), zone);
-        LocalDateTime early = LocalTimes.local(Math.min(to, from), zone);
+    public static Interval age(Object to, Object from, ZoneId zone) {
+        boolean isNegative = Values.compare(to, from) < 0;
+        LocalDateTime late = LocalTimes.local(isNegative ? from : to, zone);
+        LocalDateTime early = LocalTimes.local(isNegative ? to : from, zone);
         long micros = (late.toLocalTime().toNanoOfDay() - early.toLocalTime().toNanoOfDay()) / 1_000;
         long days = late.getDayOfMonth() - early.getDayOfMonth();
         long months = 12L * (late.getYear() - early.getYear()) + late.getMonthValue() - early.getMonthValue();
@@ -130,27 +149,36 @@ public final class DateTimes {
             months--;
         }
         Interval age = Interval.of(months, days, micros);
-        return to < from ? age.negate() : age;
+        return isNegative ? age.negate() : age;
     }
 
     /** Returns the start of the bin that contains {@code time}, among bins of equal length of which one starts at {@code origin}. */
-    public static long bin(Interval stride, long time, long origin) {
-        if (stride.months() != 0 || stride.millis() <= 0 || stride.micros() % 1_000 != 0) {
+    public static Object bin(Interval stride, Object time, Object origin) {
+        BigDecimal length = BigDecimal.valueOf(stride.days() * DAY_MILLIS).add(BigDecimal.valueOf(stride.micros(), 3));
+        if (stride.months() != 0 || length.signum() <= 0) {
             throw SqlState.INVALID_PARAMETER.failure(
                     "date_bin cannot use '" + stride + "' as its stride").withHint(
                             "use a positive interval"
-                                    + " such as '15 minutes', without months, years or fractions of a millisecond");
+                                    + " such as '15 minutes', without months or years");
         }
-        return Infinity.is(time) ? time : checked(time - Math.floorMod(difference(time, origin), stride.millis()));
+        if (Infinity.is(TimeValues.millis(time))) {
+            return time;
+        }
+        if (time instanceof Long at && origin instanceof Long start && stride.micros() % 1_000 == 0) {
+            return checked(at - Math.floorMod(difference(at, start), stride.millis()));
+        }
+        BigDecimal first = Values.decimal(exactDifference(time, origin)).divide(length, 0, RoundingMode.FLOOR)
+                .multiply(length).add(Values.decimal((Number) origin));
+        return TimeValues.timestamp(checked(TimeValues.millis(first)), TimeValues.nanos(first));
     }
 
     /** Returns the number of whole units from one instant to another. */
-    public static Object unitsBetween(TimeField unit, long from, long to, ZoneId zone) {
+    public static Object unitsBetween(TimeField unit, Object from, Object to, ZoneId zone) {
         long units = unit.months() > 0
                 ? ChronoUnit.MONTHS.between(LocalTimes.local(from, zone), LocalTimes.local(to, zone)) / unit.months()
                 : unit == TimeField.MICROSECOND
-                        ? difference(to, from) * 1_000
-                        : difference(to, from) / (unit.micros() / 1_000);
+                        ? Values.decimal(exactDifference(to, from)).movePointRight(3).longValue()
+                        : exactDifference(to, from).longValue() / (unit.micros() / 1_000);
         return Arithmetic.bounded(units, Integer.MIN_VALUE, Integer.MAX_VALUE, "INTEGER");
     }
 }

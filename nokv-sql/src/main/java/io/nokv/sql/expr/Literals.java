@@ -36,9 +36,10 @@ public final class Literals {
                     ? null
                     : DateString.fromDaysSinceEpoch((Integer) value);
             case TIME ->
-                (Integer) value >= TimeText.END_OF_DAY || (type.getPrecision() < 3 && (Integer) value % 1000 != 0)
-                        ? null
-                        : TimeString.fromMillisOfDay((Integer) value);
+                value instanceof BigDecimal || (Integer) value >= TimeText.END_OF_DAY
+                        || (type.getPrecision() < 3 && (Integer) value % 1000 != 0)
+                                ? null
+                                : TimeString.fromMillisOfDay((Integer) value);
             default -> null;
         };
         return literal == null ? null : rex.makeLiteral(literal, type, true);

@@ -25,9 +25,9 @@ public final class LocalTimes {
         return Math.addExact(Math.multiplyExact(local.toEpochSecond(offset), 1000L), local.getNano() / 1_000_000);
     }
 
-    static LocalDateTime local(long instant, ZoneId zone) {
-        return LocalDateTime.ofInstant(Instant.ofEpochMilli(Infinity.requireFinite(instant, "take the fields of")),
-                zone);
+    static LocalDateTime local(Object instant, ZoneId zone) {
+        Infinity.requireFinite(TimeValues.millis(instant), "take the fields of");
+        return LocalDateTime.ofInstant(TimeValues.instant(instant), zone);
     }
 
     /** What the clocks show, as if they were in UTC. */
@@ -63,31 +63,34 @@ public final class LocalTimes {
     }
 
     /** The offset follows only where the text alone would mean another instant: for the first of two like times. */
-    static String text(long instant, ZoneId zone) {
+    static String text(Object timestamp, ZoneId zone) {
+        long instant = TimeValues.millis(timestamp);
         if (Infinity.is(instant)) {
             return Infinity.text(instant);
         }
-        LocalDateTime local = local(instant, zone);
+        LocalDateTime local = local(timestamp, zone);
         String text = TimeText.ofDate(local.toLocalDate()) + " "
-                + TimeText.ofTime((int) (local.toLocalTime().toNanoOfDay() / 1_000_000L));
+                + TimeText.ofTime(local.toLocalTime());
         return instant(local, zone) == instant
                 ? text
                 : text + zone.getRules().getOffset(Instant.ofEpochMilli(instant)).getId();
     }
 
     /** The text as an instant: read in {@code zone} unless it names its own. */
-    static long parse(String text, ZoneId zone) {
+    static Number parse(String text, ZoneId zone) {
         Long infinite = Infinity.parse(text);
         return infinite != null ? infinite : of(TimeText.written(text, "TIMESTAMP"), zone);
     }
 
     /** Parses a timestamp without a zone. As in PostgreSQL, a zone in the text is ignored. */
-    static long parseLocal(String text) {
+    static Number parseLocal(String text) {
         Long infinite = Infinity.parse(text);
-        return infinite != null ? infinite : instant(TimeText.written(text, "TIMESTAMP").local(), ZoneOffset.UTC);
+        return infinite != null
+                ? infinite
+                : TimeValues.timestamp(TimeText.written(text, "TIMESTAMP").local(), ZoneOffset.UTC);
     }
 
-    static long of(TimeText.Written written, ZoneId zone) {
-        return instant(written.local(), written.zone() == null ? zone : written.zone());
+    static Number of(TimeText.Written written, ZoneId zone) {
+        return TimeValues.timestamp(written.local(), written.zone() == null ? zone : written.zone());
     }
 }

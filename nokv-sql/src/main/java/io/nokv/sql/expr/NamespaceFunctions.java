@@ -32,8 +32,8 @@ final class NamespaceFunctions {
                 : null);
         functions.accept("NOKV_PATH_IN", (_, a) -> (row, frame) -> qualified(a, row, frame));
         functions.accept("NOKV_SAME_MOUNT", (_, a) -> (row, frame) -> sameMount(a, row, frame));
-        functions.accept("NOKV_VERSION_AT", (_, a) -> (row, frame) -> a[0].eval(row, frame) instanceof Long millis
-                ? (Object) frame.versionAsOf(millis)
+        functions.accept("NOKV_VERSION_AT", (_, a) -> (row, frame) -> a[0].eval(row, frame) instanceof Number time
+                ? (Object) frame.versionAsOf(TimeValues.millis(time))
                 : null);
         functions.accept("NOKV_ONLY_MOUNT", (_, a) -> (row, frame) -> {
             if (frame.paths().mountCount() > 1) {

@@ -14,6 +14,8 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -85,7 +87,12 @@ public final class ParameterValues {
             case SMALLINT -> DataTypes.of(type).parse(whole(value, type).toString(), zone);
             case OID -> whole(value, type);
             case REAL -> Casts.toReal(real(value));
-            case LOCAL_TIMESTAMP -> value instanceof Long ? value : DataTypes.of(type).parse(text(value, zone), zone);
+            case LOCAL_TIMESTAMP -> switch (value) {
+                case Long _,BigDecimal _ -> instant(value, zone);
+                case LocalDateTime local -> TimeValues.timestamp(local, ZoneOffset.UTC);
+                case Instant _ -> TimeValues.wall(instant(value, zone), zone);
+                default -> DataTypes.of(type).parse(text(value, zone), zone);
+            };
             case TEXT, NAME, CHAR -> text(value, zone);
             default -> value instanceof Datum datum && datum.type().id() == type
                     ? value
@@ -158,14 +165,16 @@ public final class ParameterValues {
         };
     }
 
-    private static int millis(LocalTime time) {
-        return (int) (time.toNanoOfDay() / 1_000_000L);
+    private static LocalTime millis(LocalTime time) {
+        return time.truncatedTo(ChronoUnit.MILLIS);
     }
 
-    private static Long instant(Object value, ZoneId zone) {
+    private static Number instant(Object value, ZoneId zone) {
         return switch (value) {
-            case Instant i -> i.toEpochMilli();
-            case LocalDateTime t -> LocalTimes.instant(t, zone);
+            case Instant i -> TimeValues.timestamp(i.toEpochMilli(), i.getNano() % 1_000_000);
+            case BigDecimal d when isFractionalTime(d) ->
+                TimeValues.timestamp(TimeValues.millis(d), TimeValues.nanos(d));
+            case LocalDateTime t -> TimeValues.timestamp(t, zone);
             case LocalDate d -> LocalTimes.instant(d.atStartOfDay(), zone);
             case String s -> LocalTimes.parse(s, zone);
             default -> whole(value, Column.Type.TIMESTAMP);
@@ -187,9 +196,11 @@ public final class ParameterValues {
         };
     }
 
-    private static Integer time(Object value) {
+    private static Number time(Object value) {
         return switch (value) {
-            case LocalTime t -> millis(t);
+            case LocalTime t -> TimeValues.time(t.toNanoOfDay());
+            case BigDecimal d when isFractionalTime(d) && d.signum() > 0 && d.longValue() < TimeText.END_OF_DAY ->
+                TimeValues.time(d.movePointRight(6).longValue());
             case String s -> TimeText.time(s);
             default -> integer(value);
         };
@@ -200,5 +211,10 @@ public final class ParameterValues {
                 ? bytes.length + " bytes"
                 : "'" + Casts.shorten(value.toString()) + "'";
         return SqlState.INVALID_TEXT.failure(shown + " is not a valid " + type);
+    }
+
+    /** Recognizes a time with a fraction of a millisecond, as an earlier conversion returns it. */
+    private static boolean isFractionalTime(BigDecimal value) {
+        return value.scale() > 0 && value.scale() <= 6 && value.precision() - value.scale() <= 18;
     }
 }

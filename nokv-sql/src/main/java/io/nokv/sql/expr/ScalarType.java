@@ -32,12 +32,12 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case DOUBLE -> ValueText.ofDouble(((Number) value).doubleValue());
             case DECIMAL -> Values.decimal((Number) value).toPlainString();
             case VARBINARY -> "\\x" + HexFormat.of().formatHex((byte[]) value);
-            case TIMESTAMP -> ValueText.ofInstant((Long) value, zone, true);
-            case LOCAL_TIMESTAMP -> ValueText.ofInstant((Long) value, ZoneOffset.UTC, false);
+            case TIMESTAMP -> ValueText.ofInstant(value, zone, true);
+            case LOCAL_TIMESTAMP -> ValueText.ofInstant(value, ZoneOffset.UTC, false);
             case DATE -> Infinity.isDate((Integer) value)
                     ? Infinity.text((Integer) value)
                     : ValueText.ofDate(LocalDate.ofEpochDay((Integer) value));
-            case TIME -> ValueText.ofTime((Integer) value, new StringBuilder()).toString();
+            case TIME -> ValueText.ofTime(TimeValues.microOfDay(value), new StringBuilder()).toString();
             default -> value.toString();
         };
     }
@@ -75,9 +75,11 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case DECIMAL -> NumericBinary.write(out, Values.decimal((Number) value));
             case VARBINARY -> out.writeBytes((byte[]) value);
             case TIMESTAMP, LOCAL_TIMESTAMP ->
-                out.writeLong(Infinity.is((Long) value) ? (Long) value : ((Long) value - EPOCH_MILLIS) * 1_000L);
+                out.writeLong(value instanceof Long whole && Infinity.is(whole)
+                        ? whole
+                        : (TimeValues.millis(value) - EPOCH_MILLIS) * 1_000L + TimeValues.nanos(value) / 1_000);
             case DATE -> out.writeInt((Integer) value - (Infinity.isDate((Integer) value) ? 0 : EPOCH_DAY));
-            case TIME -> out.writeLong((Integer) value * 1_000L);
+            case TIME -> out.writeLong(TimeValues.microOfDay(value));
             case CHAR -> out.writeByte(((String) value).isEmpty() ? 0 : ((String) value).charAt(0));
             default -> ByteBufUtil.writeUtf8(out, value.toString());
         }
@@ -97,13 +99,16 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
             case VARBINARY -> ByteBufUtil.getBytes(in.readSlice(in.readableBytes()));
             case TIMESTAMP, LOCAL_TIMESTAMP -> {
                 long micros = in.readLong();
-                yield Infinity.is(micros) ? micros : Math.floorDiv(micros, 1_000L) + EPOCH_MILLIS;
+                yield Infinity.is(micros)
+                        ? (Number) micros
+                        : TimeValues.timestamp(Math.floorDiv(micros, 1_000L) + EPOCH_MILLIS,
+                                Math.floorMod(micros, 1_000L) * 1_000);
             }
             case DATE -> {
                 int days = in.readInt();
                 yield Infinity.isDate(days) ? days : DateTimes.checkedDate((long) days + EPOCH_DAY);
             }
-            case TIME -> Math.clamp(in.readLong() / 1_000L, 0, TimeText.END_OF_DAY);
+            case TIME -> TimeValues.time(Math.clamp(in.readLong(), 0, TimeText.END_OF_DAY * 1_000L) * 1_000);
             case CHAR -> readText(in).replace("\0", "");
             default -> readText(in);
         };
@@ -136,7 +141,7 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
     @Override
     public Object toJdbc(Object value, ZoneId zone) {
         return switch (id) {
-            case LOCAL_TIMESTAMP -> LocalTimes.ofWall((Long) value, zone);
+            case LOCAL_TIMESTAMP -> TimeValues.ofWall(value, zone);
             // The shortest digits of the REAL, not those of its exact value.
             case REAL -> Double.valueOf(Float.toString(((Number) value).floatValue()));
             default -> value;

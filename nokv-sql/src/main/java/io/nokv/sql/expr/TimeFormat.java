@@ -2,7 +2,6 @@ package io.nokv.sql.expr;
 
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Interval;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -23,8 +22,8 @@ public final class TimeFormat {
     private TimeFormat() {}
 
     /** Formats an instant, or a local timestamp if the zone is null. */
-    public static String format(long instant, String format, ZoneId zone) {
-        ZonedDateTime time = Instant.ofEpochMilli(instant).atZone(zone == null ? ZoneOffset.UTC : zone);
+    public static String format(Object instant, String format, ZoneId zone) {
+        ZonedDateTime time = TimeValues.instant(instant).atZone(zone == null ? ZoneOffset.UTC : zone);
         return format(format, pattern -> zone == null && pattern.equalsIgnoreCase("TZ") ? "" : value(pattern, time));
     }
 

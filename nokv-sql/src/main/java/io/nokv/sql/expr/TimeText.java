@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Dates and times as text. What no calendar or clock shows is refused (22007): 30 February, 25:00. 24:00:00 is the end of
- * the day, as in PostgreSQL. Digits beyond milliseconds are cut off, as they are in columns.
+ * the day, as in PostgreSQL.
  */
 public final class TimeText {
     /** 24:00:00, the one TIME that is no time of a clock. */
@@ -51,13 +51,13 @@ public final class TimeText {
     }
 
     /** Milliseconds of the day. */
-    public static int time(String text) {
+    public static Number time(String text) {
         Matcher m = TIME_ALONE.matcher(text.strip());
         if (!m.matches()) {
             throw invalid(text, "TIME");
         }
         try {
-            return (int) (nanoOfDay(m, 1) / 1_000_000L);
+            return TimeValues.time(nanoOfDay(m, 1));
         } catch (DateTimeException _) {
             throw invalid(text, "TIME");
         }
@@ -107,12 +107,8 @@ public final class TimeText {
         return String.format(Locale.ROOT, "%04d-%02d-%02d", date.getYear(), date.getMonthValue(), date.getDayOfMonth());
     }
 
-    static String ofTime(int millis) {
-        String text = String.format(Locale.ROOT, "%02d:%02d:%02d", millis / 3_600_000, millis / 60_000 % 60,
-                millis / 1000 % 60);
-        return millis % 1000 == 0
-                ? text
-                : text + String.format(Locale.ROOT, ".%03d", millis % 1000).replaceFirst("0+$", "");
+    static String ofTime(LocalTime time) {
+        return ValueText.ofTime(time.toNanoOfDay() / 1_000, new StringBuilder()).toString();
     }
 
     private static RuntimeException invalid(String text, String type) {

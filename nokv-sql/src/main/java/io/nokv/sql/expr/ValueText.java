@@ -66,7 +66,8 @@ public final class ValueText {
                 + (exponent < 0 ? "-" : "+") + (Math.abs(exponent) < 10 ? "0" : "") + Math.abs(exponent);
     }
 
-    static String ofInstant(long millis, ZoneId zone, boolean withOffset) {
+    static String ofInstant(Object timestamp, ZoneId zone, boolean withOffset) {
+        long millis = TimeValues.millis(timestamp);
         if (Infinity.is(millis)) {
             return Infinity.text(millis);
         }
@@ -76,7 +77,8 @@ public final class ValueText {
         LocalDateTime local = LocalDateTime.ofEpochSecond(Math.floorDiv(millis, 1_000L), 0, offset);
         StringBuilder out = new StringBuilder(32);
         date(local.toLocalDate(), out).append(' ');
-        ofTime(local.toLocalTime().toSecondOfDay() * 1_000 + (int) Math.floorMod(millis, 1_000L), out);
+        ofTime(local.toLocalTime().toSecondOfDay() * 1_000_000L + Math.floorMod(millis, 1_000L) * 1_000
+                + TimeValues.nanos(timestamp) / 1_000, out);
         if (withOffset) {
             offset(offset.getTotalSeconds(), out);
         }
@@ -109,19 +111,17 @@ public final class ValueText {
         return two(date.getDayOfMonth(), out.append('-'));
     }
 
-    static StringBuilder ofTime(int millis, StringBuilder out) {
+    static StringBuilder ofTime(long micros, StringBuilder out) {
+        int millis = (int) (micros / 1_000);
         two(millis / 3_600_000, out);
         two(millis / 60_000 % 60, out.append(':'));
         two(millis / 1_000 % 60, out.append(':'));
-        int fraction = millis % 1_000;
+        int fraction = (int) (micros % 1_000_000);
         if (fraction != 0) {
-            out.append('.').append((char) ('0' + fraction / 100));
-            if (fraction % 100 != 0) {
-                out.append((char) ('0' + fraction / 10 % 10));
-            }
-            if (fraction % 10 != 0) {
-                out.append((char) ('0' + fraction % 10));
-            }
+            out.append('.');
+        }
+        for (int unit = 100_000; fraction != 0; fraction %= unit, unit /= 10) {
+            out.append((char) ('0' + fraction / unit));
         }
         return out;
     }

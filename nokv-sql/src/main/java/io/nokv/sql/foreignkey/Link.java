@@ -58,7 +58,7 @@ final class Link {
     ByteBuffer encode(Object[] key, int offset) {
         ByteWriter out = new ByteWriter(32);
         for (int i = 0; i < width(); i++) {
-            KeyCodec.write(out, parent.columns().get(parentColumns.get(i)).id(), key[offset + i]);
+            KeyCodec.write(out, parent.columns().get(parentColumns.get(i)).keyType(), key[offset + i]);
         }
         return ByteBuffer.wrap(out.finish());
     }

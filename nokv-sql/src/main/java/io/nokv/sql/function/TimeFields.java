@@ -13,6 +13,8 @@ import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DateTimes;
 import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.LocalTimes;
+import io.nokv.sql.expr.TimeValues;
+import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.TimeField;
 import java.math.BigDecimal;
@@ -62,15 +64,17 @@ final class TimeFields {
             return ofInterval(field, interval);
         }
         long millis = Infinity.requireFinite(
-                type == DATE ? DateTimes.midnight((Integer) value) : ((Number) value).longValue(),
+                type == DATE ? DateTimes.midnight((Integer) value) : TimeValues.millis(value),
                 "take the fields of");
+        long micros = TimeValues.nanos(value) / 1_000;
         if (field == TimeField.EPOCH) {
-            return BigDecimal.valueOf(millis, 3).setScale(type == DATE ? 0 : 6, RoundingMode.DOWN);
+            return BigDecimal.valueOf(millis, 3).add(BigDecimal.valueOf(micros, 6)).setScale(type == DATE ? 0 : 6,
+                    RoundingMode.DOWN);
         }
         long wall = LocalTimes.wall(millis, zone);
         long ofDay = type == TIME ? wall : Math.floorMod(wall, DateTimes.DAY_MILLIS);
         if (field.compareTo(TimeField.HOUR) <= 0) {
-            return ofClock(field, ofDay * 1_000);
+            return ofClock(field, ofDay * 1_000 + micros);
         }
         if (type == TIME || (field.compareTo(TimeField.TIMEZONE) >= 0 && type != TIMESTAMP)) {
             throw unsupported(field, type);
@@ -83,7 +87,7 @@ final class TimeFields {
             case TIMEZONE_MINUTE -> BigDecimal.valueOf(offset / 60 % 60);
             case JULIAN -> BigDecimal.valueOf(day + JULIAN_EPOCH).add(type == DATE
                     ? BigDecimal.ZERO
-                    : Arithmetic.divide(BigDecimal.valueOf(ofDay * 1_000), BigDecimal.valueOf(Interval.DAY)));
+                    : Arithmetic.divide(BigDecimal.valueOf(ofDay * 1_000 + micros), BigDecimal.valueOf(Interval.DAY)));
             default -> BigDecimal.valueOf(ofDate(field, LocalDate.ofEpochDay(day)));
         };
     }
@@ -145,9 +149,10 @@ final class TimeFields {
     }
 
     /** Returns the start of the unit that contains an instant. A week starts on Monday. Units below the day keep the instant's offset. */
-    static long truncate(TimeField unit, long instant, ZoneId zone) {
-        if (Infinity.is(instant)) {
-            return instant;
+    static Object truncate(TimeField unit, Object timestamp, ZoneId zone) {
+        long instant = TimeValues.millis(timestamp);
+        if (Infinity.is(instant) || unit == TimeField.MICROSECOND) {
+            return timestamp;
         }
         long wall = LocalTimes.wall(instant, zone);
         if (unit.compareTo(TimeField.DAY) < 0) {
@@ -168,11 +173,11 @@ final class TimeFields {
     }
 
     /** Implements FLOOR and CEIL to a unit, whose weeks start on Sunday. */
-    static long round(boolean up, TimeField unit, long instant, ZoneId zone) {
+    static Object round(boolean up, TimeField unit, Object instant, ZoneId zone) {
         Interval day = Interval.of(TimeField.DAY);
-        long floor = unit == TimeField.WEEK
+        Object floor = unit == TimeField.WEEK
                 ? DateTimes.plus(truncate(unit, DateTimes.plus(instant, day, zone), zone), day.negate(), zone)
                 : truncate(unit, instant, zone);
-        return up && floor != instant ? DateTimes.plus(floor, Interval.of(unit), zone) : floor;
+        return up && !Values.same(floor, instant) ? DateTimes.plus(floor, Interval.of(unit), zone) : floor;
     }
 }

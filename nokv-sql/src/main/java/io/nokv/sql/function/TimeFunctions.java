@@ -19,6 +19,7 @@ import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.LocalTimes;
 import io.nokv.sql.expr.NumberFormat;
 import io.nokv.sql.expr.TimeFormat;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.ZoneNames;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
@@ -61,7 +62,7 @@ final class TimeFunctions {
         add(table, "DATE_TRUNC", INTERVAL, List.of(VARCHAR, INTERVAL),
                 (v, _) -> ((Interval) v[1]).truncate(TimeFields.unit(v[0])));
         add(table, "DATE_TRUNC", TIMESTAMP, List.of(VARCHAR, TIMESTAMP, VARCHAR),
-                (v, _) -> TimeFields.truncate(TimeFields.unit(v[0]), (Long) v[1], zone(v[2])));
+                (v, _) -> TimeFields.truncate(TimeFields.unit(v[0]), v[1], zone(v[2])));
         add(table, "JUSTIFY_DAYS", INTERVAL, List.of(INTERVAL), (v, _) -> ((Interval) v[0]).justifyDays());
         add(table, "JUSTIFY_HOURS", INTERVAL, List.of(INTERVAL), (v, _) -> ((Interval) v[0]).justifyHours());
         add(table, "JUSTIFY_INTERVAL", INTERVAL, List.of(INTERVAL), (v, _) -> ((Interval) v[0]).justify());
@@ -85,25 +86,25 @@ final class TimeFunctions {
 
     private static void timestamps(FunctionTable table, Column.Type type) {
         boolean instant = type == TIMESTAMP;
-        table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(type), v -> !Infinity.is((Long) v[0]));
+        table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(type), v -> !Infinity.is(TimeValues.millis(v[0])));
         add(table, "DATE_TRUNC", type, List.of(VARCHAR, type),
-                (v, zone) -> TimeFields.truncate(TimeFields.unit(v[0]), (Long) v[1], zone));
+                (v, zone) -> TimeFields.truncate(TimeFields.unit(v[0]), v[1], zone));
         add(table, "DATE_BIN", type, List.of(INTERVAL, type, type),
-                (v, _) -> DateTimes.bin((Interval) v[0], (Long) v[1], (Long) v[2]));
+                (v, _) -> DateTimes.bin((Interval) v[0], v[1], v[2]));
         Signature.ResultType age = TimeOperators.interval(NamedType.Variant.TEXT);
         table.add("AGE", TimeOperators
-                .zoned("AGE", INTERVAL, List.of(type, type), (v, zone) -> DateTimes.age((Long) v[0], (Long) v[1], zone))
+                .zoned("AGE", INTERVAL, List.of(type, type), (v, zone) -> DateTimes.age(v[0], v[1], zone))
                 .returning(age));
         table.add("AGE", Signature.of(INTERVAL, List.of(type), Computed.ofSession("AGE", (v, frame) -> {
             ZoneId zone = instant ? frame.zone() : ZoneOffset.UTC;
             return DateTimes.age(LocalTimes.startOf(LocalTimes.date(frame.nowMillis(), frame.zone()), zone),
-                    (Long) v[0], zone);
+                    v[0], zone);
         })).asTotal().returning(age));
         table.add("TO_CHAR", Signature.of(VARCHAR, List.of(type, VARCHAR), Computed.ofSession("TO_CHAR",
-                (v, frame) -> Infinity.is((Long) v[0])
+                (v, frame) -> Infinity.is(TimeValues.millis(v[0]))
                         ? null
                         : emptyAsNull(v[1],
-                                TimeFormat.format((Long) v[0], (String) v[1], instant ? frame.zone() : null)))));
+                                TimeFormat.format(v[0], (String) v[1], instant ? frame.zone() : null)))));
     }
 
     private static void fields(FunctionTable table) {
@@ -134,19 +135,19 @@ final class TimeFunctions {
     private static void zones(FunctionTable table) {
         if (table.dialect() == Dialect.NOKV) {
             add(table, "NOKV_LOCAL_IN", TIMESTAMP, List.of(TIMESTAMP, VARCHAR),
-                    (v, session) -> LocalTimes.ofWall(LocalTimes.wall((Long) v[0], zone(v[1])), session));
+                    (v, session) -> TimeValues.ofWall(TimeValues.wall(v[0], zone(v[1])), session));
             add(table, "NOKV_INSTANT_OF", TIMESTAMP, List.of(TIMESTAMP, VARCHAR),
-                    (v, session) -> LocalTimes.ofWall(LocalTimes.wall((Long) v[0], session), zone(v[1])));
+                    (v, session) -> TimeValues.ofWall(TimeValues.wall(v[0], session), zone(v[1])));
         } else {
             add(table, "NOKV_LOCAL_IN", LOCAL_TIMESTAMP, List.of(TIMESTAMP, VARCHAR),
-                    (v, _) -> LocalTimes.wall((Long) v[0], zone(v[1])));
+                    (v, _) -> TimeValues.wall(v[0], zone(v[1])));
             add(table, "NOKV_LOCAL_IN", TIMESTAMP, List.of(LOCAL_TIMESTAMP, VARCHAR),
-                    (v, _) -> LocalTimes.ofWall((Long) v[0], zone(v[1])));
+                    (v, _) -> TimeValues.ofWall(v[0], zone(v[1])));
             table.alias("NOKV_LOCAL_IN", "NOKV_INSTANT_OF");
             add(table, "TIMEZONE", LOCAL_TIMESTAMP, List.of(VARCHAR, TIMESTAMP),
-                    (v, _) -> LocalTimes.wall((Long) v[1], zone(v[0])));
+                    (v, _) -> TimeValues.wall(v[1], zone(v[0])));
             add(table, "TIMEZONE", TIMESTAMP, List.of(VARCHAR, LOCAL_TIMESTAMP),
-                    (v, _) -> LocalTimes.ofWall((Long) v[1], zone(v[0])));
+                    (v, _) -> TimeValues.ofWall(v[1], zone(v[0])));
         }
     }
 
@@ -169,15 +170,16 @@ final class TimeFunctions {
                 (v, _) -> DateTimes.time((Integer) v[0], (Integer) v[1], MathFunctions.real(v[2])));
         List<Column.Type> fields = List.of(INTEGER, INTEGER, INTEGER, INTEGER, INTEGER, DOUBLE);
         TimeOperators.ZonedBody timestamp = (v,
-                zone) -> LocalTimes.ofWall(
-                        DateTimes.checked(
-                                DateTimes.date((Integer) v[0], (Integer) v[1], (Integer) v[2]) * DateTimes.DAY_MILLIS
-                                        + DateTimes.time((Integer) v[3], (Integer) v[4], MathFunctions.real(v[5]))),
+                zone) -> TimeValues.ofWall(
+                        DateTimes.plusMicros(
+                                DateTimes.midnight(DateTimes.date((Integer) v[0], (Integer) v[1], (Integer) v[2])),
+                                TimeValues.microOfDay(
+                                        DateTimes.time((Integer) v[3], (Integer) v[4], MathFunctions.real(v[5])))),
                         zone);
         add(table, "MAKE_TIMESTAMP", TimeOperators.timestamps(table).getLast(), fields, timestamp);
         add(table, "MAKE_TIMESTAMPTZ", TIMESTAMP, fields, timestamp);
-        add(table, "TO_TIMESTAMP", TIMESTAMP, List.of(VARCHAR, VARCHAR), (v, zone) -> LocalTimes
-                .ofWall(DateTimes.checked(TimeParser.parse((String) v[0], (String) v[1])), zone));
+        add(table, "TO_TIMESTAMP", TIMESTAMP, List.of(VARCHAR, VARCHAR), (v, zone) -> TimeValues
+                .ofWall(DateTimes.plusMicros(TimeParser.parse((String) v[0], (String) v[1]), 0), zone));
         add(table, "TO_DATE", DATE, List.of(VARCHAR, VARCHAR),
                 (v, _) -> ofMillis(DATE, TimeParser.parse((String) v[0], (String) v[1])));
         table.add("DATE", (resolver,
@@ -214,7 +216,7 @@ final class TimeFunctions {
         }
         // A date plus hours is a timestamp.
         Signature ofTimestamp = TimeOperators.zoned("TIMESTAMPADD", TIMESTAMP, List.of(VARCHAR, BIGINT, TIMESTAMP),
-                (v, zone) -> DateTimes.plus((Long) v[2],
+                (v, zone) -> DateTimes.plus(v[2],
                         Interval.of(TimeFields.unit(v[0])).times(MathFunctions.real(v[1])), zone));
         table.add("TIMESTAMPADD", (resolver, operands) -> operands.size() == 3 && operands.get(2).id() == DATE
                 && isBelowDay(operands.get(0).text())
@@ -226,14 +228,17 @@ final class TimeFunctions {
         return unit != null && TimeFields.unit(unit).compareTo(TimeField.DAY) < 0;
     }
 
-    private static long millis(Column.Type type, Object value) {
-        return type == DATE ? DateTimes.midnight((Integer) value) : ((Number) value).longValue();
+    private static Object millis(Column.Type type, Object value) {
+        return type == DATE ? DateTimes.midnight((Integer) value) : value;
     }
 
-    private static Object ofMillis(Column.Type type, long millis) {
+    private static Object ofMillis(Column.Type type, Object timestamp) {
+        long millis = TimeValues.millis(timestamp);
         if (type == DATE) {
             return DateTimes.dateOf(millis);
         }
-        return type == TIME ? (Object) (int) Math.floorMod(millis, DateTimes.DAY_MILLIS) : (Object) millis;
+        return type == TIME
+                ? TimeValues.time(Math.floorMod(millis, DateTimes.DAY_MILLIS) * 1_000_000 + TimeValues.nanos(timestamp))
+                : timestamp;
     }
 }

@@ -13,6 +13,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DateTimes;
 import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.LocalTimes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
@@ -44,9 +45,14 @@ final class TimeOperators {
 
     /** Returns an overload that uses the session's zone if it takes or returns an instant, and otherwise UTC. */
     static Signature zoned(String name, Column.Type result, List<Column.Type> parameters, ZonedBody body) {
-        return Signature.of(result, parameters, result == TIMESTAMP || parameters.contains(TIMESTAMP)
-                ? Computed.ofSession(name, (values, frame) -> body.apply(values, frame.zone()))
-                : Computed.strict(name, values -> body.apply(values, ZoneOffset.UTC))).asTotal();
+        boolean usesZone = result == TIMESTAMP || parameters.contains(TIMESTAMP);
+        Computed.SessionBody limited = (values, frame) -> TimeValues.limit(result,
+                body.apply(values, usesZone ? frame.zone() : ZoneOffset.UTC), frame);
+        return Signature
+                .of(result, parameters,
+                        Resolution.Builder
+                                .of(new Computed(name, usesZone, (_, operands) -> Computed.strict(operands, limited))))
+                .asTotal();
     }
 
     /** Returns the result type of an interval that {@link Dialect#NOKV} returns in an earlier release's form. */
@@ -65,9 +71,9 @@ final class TimeOperators {
                         / DateTimes.DAY_MILLIS));
         for (Column.Type type : timestamps(table)) {
             plusAndMinus(table, type, type, INTERVAL,
-                    (v, sign, zone) -> DateTimes.plus((Long) v[0], signed(v[1], sign), zone));
+                    (v, sign, zone) -> DateTimes.plus(v[0], signed(v[1], sign), zone));
             table.add("-",
-                    zoned("-", INTERVAL, List.of(type, type), (v, _) -> DateTimes.between((Long) v[0], (Long) v[1]))
+                    zoned("-", INTERVAL, List.of(type, type), (v, _) -> DateTimes.between(v[0], v[1]))
                             .returning(interval(NamedType.Variant.MILLIS)));
         }
         Column.Type local = timestamps(table).getLast();
@@ -77,14 +83,15 @@ final class TimeOperators {
         plusAndMinus(table, local, DATE, INTERVAL,
                 (v, sign, zone) -> DateTimes.plus(LocalTimes.startOf((Integer) v[0], zone), signed(v[1], sign), zone));
         commutative(table, "+", local, DATE, TIME,
-                (v, zone) -> LocalTimes.ofWall(
-                        DateTimes.midnight((Integer) v[0]) + (Infinity.isDate((Integer) v[0]) ? 0 : (Integer) v[1]),
+                (v, zone) -> TimeValues.ofWall(
+                        TimeValues.timestamp(DateTimes.midnight((Integer) v[0]),
+                                Infinity.isDate((Integer) v[0]) ? 0 : TimeValues.microOfDay(v[1]) * 1_000),
                         zone));
         plusAndMinus(table, TIME, TIME, INTERVAL, (v, sign, _) -> DateTimes
-                .timeOfDay((Integer) v[0] * 1_000L + signed(v[1], sign).micros() % Interval.DAY));
+                .timeOfDay(TimeValues.microOfDay(v[0]) + signed(v[1], sign).micros() % Interval.DAY));
         table.add("-",
                 zoned("-", INTERVAL, List.of(TIME, TIME),
-                        (v, _) -> new Interval(0, 0, ((Integer) v[0] - (Integer) v[1]) * 1_000L))
+                        (v, _) -> new Interval(0, 0, TimeValues.microOfDay(v[0]) - TimeValues.microOfDay(v[1])))
                         .returning(interval(NamedType.Variant.MILLIS)));
         intervals(table);
     }
@@ -113,8 +120,9 @@ final class TimeOperators {
     /** Returns the rule by which a DATE plus days or months stays a DATE in {@link Dialect#NOKV}. {@code date} is the position of the date. */
     private static Rule dateRule(int date, int sign) {
         Resolution.Builder builder = Computed.strict(sign < 0 ? "-" : "+", v -> {
-            long wall = DateTimes.plus(DateTimes.midnight((Integer) v[date]), signed(v[1 - date], sign),
-                    ZoneOffset.UTC);
+            long wall = TimeValues
+                    .millis(DateTimes.plus(DateTimes.midnight((Integer) v[date]), signed(v[1 - date], sign),
+                            ZoneOffset.UTC));
             if (!Infinity.is(wall) && wall % DateTimes.DAY_MILLIS != 0) {
                 throw SqlState.INVALID_PARAMETER.failure(
                         "only whole days can be added to or subtracted from a DATE; CAST the DATE to"

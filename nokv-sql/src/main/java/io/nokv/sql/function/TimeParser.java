@@ -4,6 +4,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.TimeValues;
 import java.time.Month;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ final class TimeParser {
     }
 
     /** Returns the local time in milliseconds since 1970. Fields that the text lacks have their lowest values. */
-    static long parse(String text, String format) {
+    static Number parse(String text, String format) {
         TimeParser parser = new TimeParser(text);
         for (int i = 0; i < format.length() && parser.at < text.length();) {
             String pattern = patternAt(format, i);
@@ -96,7 +97,7 @@ final class TimeParser {
         }
         String digits = text.substring(start, at);
         switch (pattern) {
-            case "MS", "US" -> set("MS", Integer.parseInt((digits + "00").substring(0, 3)));
+            case "MS", "US" -> set("US", Integer.parseInt((digits + "00000").substring(0, 6)));
             case "HH" -> set("HH12", Integer.parseInt(digits));
             default -> set(pattern, Integer.parseInt(digits));
         }
@@ -109,7 +110,7 @@ final class TimeParser {
         fields.put(field, value);
     }
 
-    private long result() {
+    private Number result() {
         int hour = fields.getOrDefault("HH24", 0);
         if (fields.containsKey("HH12") || fields.containsKey("PM")) {
             hour = fields.getOrDefault("HH12", hour);
@@ -125,7 +126,8 @@ final class TimeParser {
         if (hour > 23 || minute > 59 || second > 59) {
             throw SqlState.DATETIME_OVERFLOW.failure("time field value out of range: '" + Casts.shorten(text) + "'");
         }
-        return day * DateTimes.DAY_MILLIS + DateTimes.time(hour, minute, second) + fields.getOrDefault("MS", 0);
+        return TimeValues.timestamp(day * DateTimes.DAY_MILLIS + DateTimes.time(hour, minute, second).longValue(),
+                fields.getOrDefault("US", 0) * 1_000L);
     }
 
     private SqlFailure invalid(String pattern) {

@@ -273,7 +273,7 @@ final class InsertRewriter {
     /** Returns a proposed value with the length and scale of its column, so that it equals the value that an earlier INSERT has stored. */
     private SqlNode asStored(TableColumn column) {
         SqlNode value = field(SOURCE, column.name());
-        return target.definition() == null || column.precision() <= 0
+        return target.definition() == null || (column.precision() <= 0 && !column.id().hasTimes())
                 ? value
                 : Assignments.converted(value, "FIT(" + column.precision() + ", " + column.scale() + ")",
                         each -> Constraints.conform(column, each));

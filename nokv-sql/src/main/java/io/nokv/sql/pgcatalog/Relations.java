@@ -3,7 +3,6 @@ package io.nokv.sql.pgcatalog;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
-import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.SystemTable;
@@ -143,7 +142,7 @@ final class Relations {
 
     private static Attribute attribute(TableColumn column, TableDefinition.Field field) {
         return new Attribute(field.label(), CatalogType.of(column.id()),
-                PostgresType.modifier(column.id(), column.precision(), column.scale()), column.nullable(),
+                column.modifier(), column.nullable(),
                 column.remarks().isEmpty() ? null : column.remarks(),
                 field.identity() == TableDefinition.Identity.NONE ? field.initial() : null, field.identity(),
                 field.sequence());
@@ -263,7 +262,7 @@ final class Relations {
     private static List<Attribute> attributes(List<TableColumn> columns,
             Function<TableColumn, @Nullable String> initial) {
         return columns.stream().map(column -> new Attribute(column.name(), CatalogType.of(column.id()),
-                PostgresType.modifier(column.id(), column.precision(), column.scale()), column.nullable(),
+                column.modifier(), column.nullable(),
                 column.remarks().isEmpty() ? null : column.remarks(), initial.apply(column))).toList();
     }
 

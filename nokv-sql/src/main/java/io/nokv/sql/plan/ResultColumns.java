@@ -113,8 +113,8 @@ final class ResultColumns {
     }
 
     private static Object conform(Object value, Column.Type type) {
-        if (value == null) {
-            return null;
+        if (value == null || (value instanceof BigDecimal && type.hasTimes())) {
+            return value;
         }
         return switch (type) {
             case SMALLINT, INTEGER, DATE, TIME ->

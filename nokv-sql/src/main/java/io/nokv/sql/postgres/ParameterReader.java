@@ -5,9 +5,9 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Infinity;
 import io.nokv.sql.expr.RelativeTimes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.session.TextParameters;
 import io.nokv.sql.type.DataType;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -46,15 +46,17 @@ final class ParameterReader {
     private static Object binary(byte[] bytes, DataType type) {
         Object value = DataTypes.decode(type, bytes);
         if (RelativeTimes.appliesTo(type.id())
-                && (value instanceof Long time ? Infinity.is(time) : Infinity.isDate((Integer) value))) {
+                && (value instanceof Long time
+                        ? Infinity.is(time)
+                        : value instanceof Integer day && Infinity.isDate(day))) {
             return Infinity.text(((Number) value).longValue());
         }
         return switch (type.id()) {
             case REAL -> ((Double) value).floatValue();
             case DATE -> LocalDate.ofEpochDay((Integer) value);
-            case TIME -> LocalTime.ofNanoOfDay(Math.min((Integer) value, 86_399_999) * 1_000_000L);
-            case LOCAL_TIMESTAMP -> LocalDateTime.ofInstant(Instant.ofEpochMilli((Long) value), ZoneOffset.UTC);
-            case TIMESTAMP -> Instant.ofEpochMilli((Long) value);
+            case TIME -> LocalTime.ofNanoOfDay(Math.min(TimeValues.microOfDay(value), 86_399_999_999L) * 1_000);
+            case LOCAL_TIMESTAMP -> LocalDateTime.ofInstant(TimeValues.instant(value), ZoneOffset.UTC);
+            case TIMESTAMP -> TimeValues.instant(value);
             default -> value;
         };
     }

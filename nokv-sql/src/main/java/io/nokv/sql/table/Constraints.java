@@ -6,6 +6,7 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import java.time.ZoneOffset;
 import java.util.stream.Collectors;
@@ -31,6 +32,11 @@ public final class Constraints {
 
     /** Returns a value of a column's type as the column stores it. */
     public static Object conform(TableColumn column, Object value) {
+        if (column.id().hasTimes()) {
+            return column.hasExactTimes()
+                    ? TimeValues.round(column.id(), value, column.timeDigits())
+                    : TimeValues.limit(column.id(), value, false);
+        }
         if (value instanceof Number number) {
             return switch (column.id()) {
                 case BIGINT -> number instanceof Long ? number : (Object) number.longValue();

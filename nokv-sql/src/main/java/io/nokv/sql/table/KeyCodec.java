@@ -5,6 +5,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.TextOrder;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.json.JsonValue;
 import io.nokv.sql.json.Jsonb;
@@ -64,6 +65,9 @@ public final class KeyCodec {
     public static void write(ByteWriter out, Column.Type type, @Nullable Object value) {
         switch (value) {
             case null -> out.u8(NULL);
+            case BigDecimal time when type.hasTimes() ->
+                // Such a column stores no fraction, so the key must match no row.
+                writeAbove(out, TimeValues.millis(time));
             case Number number when isWhole(type) -> writeWhole(out, number.longValue());
             case Number number when type == Column.Type.DECIMAL -> writeDecimal(out, Values.decimal(number));
             case Number number -> writeDouble(out.u8(VALUE), number.doubleValue());
@@ -76,13 +80,20 @@ public final class KeyCodec {
                         + Math.floorDiv(interval.micros(), Interval.DAY));
                 writeWhole(out, Math.floorMod(interval.micros(), Interval.DAY));
             }
-            case ArrayValue array -> writeArray(out.u8(VALUE), array);
+            case ArrayValue array -> writeArray(out.u8(VALUE), array,
+                    type == Column.Type.DECIMAL_ARRAY ? Column.Type.DECIMAL : array.elementType().id());
             case Jsonb json when json.kind() == JsonValue.Kind.ARRAY && json.elements().isEmpty() ->
                 // As in PostgreSQL, an empty array at the top level precedes all other values.
                 out.u8(VALUE).u8(END);
             case Jsonb json -> writeJson(out.u8(VALUE), json);
             default -> throw SqlState.UNDEFINED_OBJECT.failure("values of type " + type + " cannot be part of a key");
         }
+    }
+
+    /** Writes a key between all keys that start with an integer and those of the next integer. */
+    private static void writeAbove(ByteWriter out, long value) {
+        writeWhole(out, value);
+        out.u8(NULL + 1);
     }
 
     private static void writeWhole(ByteWriter out, long value) {
@@ -163,9 +174,9 @@ public final class KeyCodec {
         return out.raw(bytes, from, bytes.length - from);
     }
 
-    private static void writeArray(ByteWriter out, ArrayValue array) {
+    private static void writeArray(ByteWriter out, ArrayValue array, Column.Type elementType) {
         for (Object element : array.elements()) {
-            write(out, array.elementType().id(), element);
+            write(out, elementType, element);
         }
         writeWhole(out.u8(END), array.dimensions().size());
         array.dimensions().forEach(dimension -> writeWhole(out, dimension.length()));

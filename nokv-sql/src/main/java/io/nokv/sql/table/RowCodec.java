@@ -47,6 +47,9 @@ public final class RowCodec {
                 missing[i] = text == null
                         ? null
                         : DataTypes.of(table.columns().get(i).id()).parse(text, ZoneOffset.UTC);
+                if (missing[i] instanceof Object value && table.columns().get(i).hasExactTimes()) {
+                    missing[i] = Constraints.conform(table.columns().get(i), value);
+                }
             }
         }
         wantedCount = count;

@@ -93,7 +93,7 @@ public final class TableLayout {
             if (row[column] == null) {
                 return null;
             }
-            KeyCodec.write(out, table.columns().get(column).id(), row[column]);
+            KeyCodec.write(out, table.columns().get(column).keyType(), row[column]);
         }
         return out.toBytes();
     }
@@ -125,7 +125,7 @@ public final class TableLayout {
         boolean complete = true;
         for (int i = 0; i < count; i++) {
             int column = index.columns().get(i);
-            KeyCodec.write(out, table.columns().get(column).id(), row[column]);
+            KeyCodec.write(out, table.columns().get(column).keyType(), row[column]);
             complete &= row[column] != null;
         }
         return complete;

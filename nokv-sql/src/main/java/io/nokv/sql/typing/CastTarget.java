@@ -5,8 +5,7 @@ import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Arithmetic;
 import io.nokv.sql.expr.Casts;
-import io.nokv.sql.expr.DateTimes;
-import io.nokv.sql.expr.Infinity;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
@@ -235,23 +234,17 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         if (id == Column.Type.INTERVAL && (precision >= 0 || !fields.isEmpty())) {
             return value -> restrict((Interval) value);
         }
-        boolean rounds = precision < 3 && dialect == Dialect.POSTGRESQL;
+        boolean rounds = precision < TimeValues.MAX_DIGITS && dialect == Dialect.POSTGRESQL;
         return precision < 0 ? null : switch (id) {
             case SMALLINT -> value -> Arithmetic.bounded((Integer) value, Byte.MIN_VALUE, Byte.MAX_VALUE, "TINYINT");
             case VARCHAR -> value -> Casts.fitText((String) value, precision, padded);
             // BINARY(n) pads with zeros, and never cuts.
             case VARBINARY -> value -> Arrays.copyOf((byte[]) value, Math.max(precision, ((byte[]) value).length));
             case DECIMAL -> value -> Casts.fitDecimal(Values.decimal((Number) value), precision, scale);
-            // PostgreSQL rounds away from its own epoch.
-            case TIMESTAMP, LOCAL_TIMESTAMP -> rounds
-                    ? value -> Infinity.is((Long) value)
-                            ? value
-                            : (Object) (round((Long) value - DateTimes.POSTGRES_EPOCH, 3 - precision)
-                                    + DateTimes.POSTGRES_EPOCH)
-                    : null;
+            case TIMESTAMP, LOCAL_TIMESTAMP -> rounds ? value -> TimeValues.round(id, value, precision) : null;
             case TIME -> rounds
-                    ? value -> (int) round((Integer) value, 3 - precision)
-                    : precision == 0 ? value -> (Integer) value / 1_000 * 1_000 : null;
+                    ? value -> TimeValues.round(id, value, precision)
+                    : precision == 0 ? value -> ((Number) value).intValue() / 1_000 * 1_000 : null;
             default -> null;
         };
     }

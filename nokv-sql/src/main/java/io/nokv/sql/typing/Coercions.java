@@ -64,6 +64,19 @@ public final class Coercions {
         return NUMBERS.contains(id);
     }
 
+    /** Returns whether PostgreSQL converts between two base types in an assignment. */
+    public static boolean isAssignable(Column.Type from, Column.Type to) {
+        if (from.element() != null && to.element() != null) {
+            return isAssignable(from.element(), to.element());
+        }
+        return to == Column.Type.VARCHAR || isImplicit(from, to) || switch (from) {
+            case TIMESTAMP, LOCAL_TIMESTAMP -> TIMES.contains(to) || to == Column.Type.TIME;
+            case INTERVAL -> to == Column.Type.TIME;
+            case JSON, JSONB -> to == Column.Type.JSON || to == Column.Type.JSONB;
+            default -> isNumber(from) && isNumber(to);
+        };
+    }
+
     /** Returns whether CAST converts between two base types. */
     public static boolean isExplicit(Column.Type from, Column.Type to) {
         if (from == Column.Type.VARCHAR || to == Column.Type.VARCHAR || isImplicit(from, to)) {

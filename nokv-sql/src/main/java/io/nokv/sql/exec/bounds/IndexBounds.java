@@ -69,7 +69,8 @@ public record IndexBounds(List<Part> parts, List<Edge> edges) {
             return switch (bound) {
                 case Double number when KeyCodec.isWhole(type) -> Double.isFinite(number);
                 case Double _ -> type != Column.Type.DECIMAL;
-                case Datum datum -> datum.type().id() == type;
+                case Datum datum ->
+                    datum.type().id() == type || (type == Column.Type.DECIMAL_ARRAY && datum.type().id().hasTimes());
                 case null, default -> true;
             };
         }

@@ -2,6 +2,7 @@ package io.nokv.sql.exec.window;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DateTimes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Interval;
 import java.math.BigDecimal;
@@ -16,7 +17,7 @@ final class RangeArithmetic {
     static Object comparable(Column.Type type, Object key) {
         return switch (type) {
             case DATE -> DateTimes.midnight((Integer) key);
-            case TIME -> (Integer) key * 1_000L;
+            case TIME -> TimeValues.microOfDay(key);
             default -> key;
         };
     }
@@ -29,8 +30,8 @@ final class RangeArithmetic {
             return switch (type) {
                 case INTERVAL -> ((Interval) value).plus(signed);
                 case TIME -> shiftExact((Long) value, length.micros(), subtract);
-                case TIMESTAMP -> DateTimes.plus((Long) value, signed, sessionZone);
-                default -> DateTimes.plus((Long) value, signed, ZoneOffset.UTC);
+                case TIMESTAMP -> DateTimes.plus(value, signed, sessionZone);
+                default -> DateTimes.plus(value, signed, ZoneOffset.UTC);
             };
         }
         if (type != Column.Type.DOUBLE) {

@@ -212,7 +212,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
     public IndexBounds bounds() {
         List<IndexBounds.Part> bounds = new ArrayList<>();
         for (List<Restriction> part : parts) {
-            bounds.add(new IndexBounds.Part(table.columns().get(part.getFirst().subject().column()).id(),
+            bounds.add(new IndexBounds.Part(table.columns().get(part.getFirst().subject().column()).keyType(),
                     part.stream().map(Restriction::range).toList(), bounds.size() < points));
         }
         return new IndexBounds(List.copyOf(bounds), edges());

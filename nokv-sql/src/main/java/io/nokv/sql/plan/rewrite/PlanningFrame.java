@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.rewrite;
 
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.PathFunctions;
@@ -37,9 +38,10 @@ record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame 
         throw noConstant();
     }
 
+    /** Fails, so that the expression is left to the execution. */
     @Override
     public boolean isPostgresMode() {
-        throw noConstant();
+        throw SqlState.NOT_SUPPORTED.failure("the precision of times is not known while a statement is planned");
     }
 
     @Override
