@@ -10,4 +10,4 @@ SELECT type, count(*) AS entries, sum(size) AS bytes FROM entries GROUP BY type 
 SELECT count(*) AS hard_linked FROM inodes WHERE type = 'FILE' AND link_count > 1;
 
 -- Limits and what is used of them.
-SELECT mount, scope, limit_bytes, used_bytes, limit_inodes, used_inodes FROM quotas ORDER BY mount, scope;
+SELECT mount, scope, limit_bytes, used_bytes, limit_inodes, used_inodes FROM nokv.quotas ORDER BY mount, scope;

@@ -66,10 +66,11 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
                 + "grantor AS \"GRANTOR\", grantee AS \"GRANTEE\", privilege_type AS \"PRIVILEGE\","
                 + " is_grantable AS \"IS_GRANTABLE\" FROM information_schema." + view
                 + " WHERE table_schema ILIKE ? AND "
+                + (schemaPattern == null ? "lower(table_schema) IN ('public', 'nokv') AND " : "")
                 + condition + " ORDER BY 2, 3, " + (column.isEmpty() ? "6, 5" : "4, 7, 6"));
         try {
-            // As in getTables, no schema means the default one.
-            query.setString(1, schemaPattern == null ? "nokv" : schemaPattern);
+            // As in getTables, no schema means the search path.
+            query.setString(1, schemaPattern == null ? "%" : schemaPattern);
             for (int i = 0; i < patterns.length; i++) {
                 query.setString(i + 2, patterns[i] == null ? "%" : patterns[i]);
             }

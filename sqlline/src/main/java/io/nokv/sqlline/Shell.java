@@ -13,6 +13,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -127,9 +128,10 @@ public final class Shell {
             // Kept open meanwhile, so that an embedded database is opened once.
             Connection probe = DriverManager.getConnection(url);
             try {
+                Map<String, String> all = withDefaults(settings, probe);
                 return interactive
-                        ? talk(url, settings, streams, err)
-                        : execute(url, commands, settings, streams, err, sink);
+                        ? talk(url, all, streams, err)
+                        : execute(url, commands, all, streams, err, sink);
             } finally {
                 probe.close();
             }
@@ -140,6 +142,20 @@ public final class Shell {
             TimeZone.setDefault(zone);
             flush(streams);
         }
+    }
+
+    /** In PostgreSQL mode, whose schema is PUBLIC, the shell keeps the session's isolation level and prints all digits of a time. */
+    private static Map<String, String> withDefaults(Map<String, String> settings, Connection connection)
+            throws SQLException {
+        Map<String, String> all = new LinkedHashMap<>();
+        if ("PUBLIC".equals(connection.getSchema())) {
+            all.put("timestampFormat", "default");
+            if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED) {
+                all.put("isolation", "TRANSACTION_READ_COMMITTED");
+            }
+        }
+        all.putAll(settings);
+        return all;
     }
 
     private static List<Command> commands(List<String> statements, Path file, InputStream in)

@@ -24,7 +24,7 @@ public final class DatabaseTools implements AutoCloseable {
             Metadata of file trees (no file contents). Start with these:
               SELECT path, files, directories, bytes FROM TABLE(DU('/', 1)) ORDER BY bytes DESC LIMIT 10   -- space used, by directory
               SELECT uid, count(*) AS files, sum(size) AS bytes FROM entries GROUP BY uid ORDER BY bytes DESC   -- by owner
-              SELECT mount, scope, limit_bytes, used_bytes FROM quotas   -- limits and usage
+              SELECT mount, scope, limit_bytes, used_bytes FROM nokv.quotas   -- limits and usage
               SELECT PATH_OF(mount, inode) AS path, size, mtime FROM entries WHERE type = 'FILE' ORDER BY size DESC LIMIT 10
             The tables below show the session's mount; ALL_MOUNTS.entries and so on show every mount. SQL is close to PostgreSQL's.
             """;

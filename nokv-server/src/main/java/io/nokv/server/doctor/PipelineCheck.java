@@ -38,7 +38,7 @@ public final class PipelineCheck {
             new Rule(SOURCES, "nokv_source_active", value -> value == 0, "has no active follower",
                     "start nokv import --follow, or call drop_source"),
             new Rule(SOURCES, "nokv_source_problem", value -> value > 0, "has a follower that reports problems",
-                    "run SELECT path, problems FROM sources"),
+                    "run SELECT path, problems FROM nokv.sources"),
             new Rule(SOURCES, "nokv_source_lag_seconds", value -> value > MAX_LAG_SECONDS,
                     "is more than 15 minutes behind its source", "check the follower's log and the table sources"),
             new Rule(SCHEDULES, "nokv_snapshot_schedule_paused", value -> value > 0, "has a paused snapshot schedule",
@@ -52,9 +52,9 @@ public final class PipelineCheck {
             new Rule(CONSUMERS, "nokv_consumer_directory_gone", value -> value > 0, "follows a directory that is gone",
                     "restore the directory, or create the consumer again with follow_path"),
             new Rule(CONSUMERS, "nokv_consumer_failing", value -> value > 0, "has failed to process its oldest change",
-                    "run SELECT name, attempts, last_error FROM consumers"),
+                    "run SELECT name, attempts, last_error FROM nokv.consumers"),
             new Rule(CONSUMERS, "nokv_consumer_set_aside", value -> value > 0, "has set changes aside",
-                    "run SELECT consumer, path, last_error FROM set_aside_changes, then requeue or delete them"),
+                    "run SELECT consumer, path, last_error FROM nokv.set_aside_changes, then requeue or delete them"),
             new Rule(CONSUMERS, "nokv_consumer_lag_seconds", value -> value > MAX_LAG_SECONDS,
                     "is more than 15 minutes behind", "check that its workers run; the table consumers has its state"));
 

@@ -97,7 +97,7 @@ export async function breakdown(area, view, signal) {
   const isOfReads = view.by === 'age' && view.time === 'atime';
   let parts;
   try {
-    const [rows, sources = []] = await read(view.mount, signal, query, ...(isOfReads ? ['SELECT path FROM sources WHERE NOT maintains_atime'] : []));
+    const [rows, sources = []] = await read(view.mount, signal, query, ...(isOfReads ? ['SELECT path FROM nokv.sources WHERE NOT maintains_atime'] : []));
     parts = [...staleAccessTimes(view, sources), incomplete(rows), ...(view.since === null ? groups : comparison)(view, rows)];
   } catch (error) {
     parts = [notice('problem', name(error.message))];

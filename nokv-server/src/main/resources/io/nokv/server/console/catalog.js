@@ -10,17 +10,19 @@ const FIRST_USER_OID = 100000;
 /** Returns the tables and views that the user may read, each with its columns, the kinds of those that users have created, and the names of the functions. */
 export async function readCatalog(mount, signal) {
   const [columns, functions, own] = await read(mount, signal,
-    'SELECT quote_ident(table_schema) AS schema_text, quote_ident(table_name) AS table_text, quote_ident(column_name) AS column_text,'
+    'SELECT quote_ident(table_name) AS table_text, quote_ident(column_name) AS column_text,'
       + ' data_type, table_schema = current_schema AS is_default FROM information_schema.columns'
       + " WHERE lower(table_schema) NOT IN ('pg_catalog', 'information_schema', 'all_mounts') ORDER BY table_name, table_schema, ordinal_position",
     'SELECT DISTINCT proname FROM pg_catalog.pg_proc ORDER BY proname',
     `SELECT quote_ident(relname) AS table_text, relkind FROM pg_catalog.pg_class WHERE relkind IN ('r', 'v') AND oid >= ${FIRST_USER_OID}`);
+  const kinds = new Map(own.map((row) => [row.table_text, row.relkind]));
   const tables = new Map();
   for (const row of columns) {
-    const table = (row.is_default.startsWith('t') ? '' : `${row.schema_text}.`) + row.table_text;
+    const isHidden = !row.is_default.startsWith('t') && kinds.has(row.table_text);
+    const table = (isHidden ? 'nokv.' : '') + row.table_text;
     tables.set(table, [...(tables.get(table) ?? []), { name: row.column_text, type: row.data_type }]);
   }
-  return { tables, kinds: new Map(own.map((row) => [row.table_text, row.relkind])), functions: functions.map((row) => row.proname) };
+  return { tables, kinds, functions: functions.map((row) => row.proname) };
 }
 
 /** Returns the list of tables. `insert` puts a text into the editor. */

@@ -15,7 +15,7 @@ function query(path, inode, bound) {
   const paths = path.split('/').slice(1).map((_, i, names) => literal(`/${names.slice(0, i + 1).join('/')}`));
   return 'SELECT id, version, changed_at, operation, cause, path, old_path, user_name, size, old_size, '
     + COMPARED.map((column) => `${column} IS DISTINCT FROM old_${column} AS ${column}_differs`).join(', ')
-    + ` FROM changes WHERE path IN (${paths.join(', ')})${bound} AND (path = ${literal(path)} AND inode = ${integer(inode)}`
+    + ` FROM nokv.changes WHERE path IN (${paths.join(', ')})${bound} AND (path = ${literal(path)} AND inode = ${integer(inode)}`
     + ` AND operation IN ('CREATE', 'UPDATE', 'RENAME', 'DELETE') OR path <> ${literal(path)} AND operation = 'RENAME') ORDER BY id DESC LIMIT ${STEP}`;
 }
 

@@ -69,7 +69,7 @@ function requeue(mount, consumer, change) {
       ' again, before all others. Fix the cause of the failure first.'],
     confirm: 'Requeue',
     act: async () => {
-      await write(mount, `UPDATE set_aside_changes SET state = 'REQUEUED' WHERE consumer = ${literal(consumer)} AND state = 'SET_ASIDE'`
+      await write(mount, `UPDATE nokv.set_aside_changes SET state = 'REQUEUED' WHERE consumer = ${literal(consumer)} AND state = 'SET_ASIDE'`
         + `${change === null ? '' : ` AND id = ${integer(change.id)}`}`);
       return `Requeued ${change === null ? 'the changes' : 'the change'} for ${consumer}.`;
     },
@@ -83,7 +83,7 @@ function discard(mount, change) {
     confirm: 'Discard',
     isDestructive: true,
     act: async () => {
-      await write(mount, `DELETE FROM set_aside_changes WHERE consumer = ${literal(change.consumer)} AND id = ${integer(change.id)}`);
+      await write(mount, `DELETE FROM nokv.set_aside_changes WHERE consumer = ${literal(change.consumer)} AND id = ${integer(change.id)}`);
       return `Discarded the change for ${change.consumer}.`;
     },
   }));
@@ -104,10 +104,10 @@ export async function pipelines(page, query, signal) {
   const { mount, usable } = mounts;
   const [sources, consumers, [journal], setAside] = await read(mount, signal,
     'SELECT path, address, events, follower, lag_ms, compared_at, problems, last_event_at, rejected_events, repaired_entries, maintains_atime'
-    + ' FROM sources ORDER BY path',
-    'SELECT name, PATH_OF(mount, directory) AS path, follow_path, audit, lag_ms, state, set_aside, attempts, last_error FROM consumers ORDER BY name',
-    'SELECT retention_ms, max_bytes, used_bytes, stored_changes FROM journals',
-    `SELECT consumer, id, state, attempts, last_error, set_aside_at, operation, path FROM set_aside_changes ORDER BY consumer, id LIMIT ${MAX_SET_ASIDE + 1}`);
+    + ' FROM nokv.sources ORDER BY path',
+    'SELECT name, PATH_OF(mount, directory) AS path, follow_path, audit, lag_ms, state, set_aside, attempts, last_error FROM nokv.consumers ORDER BY name',
+    'SELECT retention_ms, max_bytes, used_bytes, stored_changes FROM nokv.journals',
+    `SELECT consumer, id, state, attempts, last_error, set_aside_at, operation, path FROM nokv.set_aside_changes ORDER BY consumer, id LIMIT ${MAX_SET_ASIDE + 1}`);
   const directory = (path) => (path === null ? '(deleted directory)' : el('a', { href: to('files', { mount, path }) }, name(path)));
   const followed = ({ path, follow_path: below }) => (path === null || below === null ? path : below.startsWith('/') ? below : `${path}/${below}`);
   page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Pipelines'), mountChoice('pipelines', mounts)),

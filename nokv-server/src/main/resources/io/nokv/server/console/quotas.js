@@ -36,7 +36,7 @@ function addForDirectory(mount) {
     confirm: 'Set quota',
     act: async (values) => {
       const directory = await directoryAt(mount, values.path);
-      await write(mount, `INSERT INTO quotas (scope, limit_bytes, limit_inodes) VALUES (${integer(directory.stat.inode)}, ${limits(values).join(', ')})`);
+      await write(mount, `INSERT INTO nokv.quotas (scope, limit_bytes, limit_inodes) VALUES (${integer(directory.stat.inode)}, ${limits(values).join(', ')})`);
       return `Set the quota of ${directory.path}.`;
     },
   }));
@@ -50,7 +50,7 @@ function addForOwner(mount) {
       ...limitFields()],
     confirm: 'Set quota',
     act: async (values) => {
-      await write(mount, 'INSERT INTO owner_quotas (owner, id, limit_bytes, limit_inodes)'
+      await write(mount, 'INSERT INTO nokv.owner_quotas (owner, id, limit_bytes, limit_inodes)'
         + ` VALUES (${literal(values.owner)}, ${integer(values.number)}, ${limits(values).join(', ')})`);
       return `Set the quota of ${values.owner === 'USER' ? 'uid' : 'gid'} ${values.number}.`;
     },
@@ -72,14 +72,14 @@ function cells(mount, quota, subject, table, condition) {
       fields: limitFields(quota), confirm: 'Set quota',
       act: async (values) => {
         const [size, inodes] = limits(values);
-        await write(mount, `UPDATE ${table} SET limit_bytes = ${size}, limit_inodes = ${inodes} WHERE ${condition}`);
+        await write(mount, `UPDATE nokv.${table} SET limit_bytes = ${size}, limit_inodes = ${inodes} WHERE ${condition}`);
         return `Changed the quota of ${subject}.`;
       },
     })),
     action('Remove', subject, () => ({
       title: 'Remove a quota', text: ['Remove the limits of ', strong(), '?'], confirm: 'Remove', isDestructive: true,
       act: async () => {
-        await write(mount, `DELETE FROM ${table} WHERE ${condition}`);
+        await write(mount, `DELETE FROM nokv.${table} WHERE ${condition}`);
         return `Removed the quota of ${subject}.`;
       },
     })))];
@@ -89,8 +89,8 @@ export async function quotas(page, query, signal) {
   const mounts = await ask('mounts', { mount: query.get('mount') }, { signal });
   const { mount } = mounts;
   const amounts = 'limit_bytes, limit_inodes, used_bytes, used_inodes';
-  const [directories, owners] = await read(mount, signal, `SELECT scope, PATH_OF(mount, scope) AS path, ${amounts} FROM quotas ORDER BY 2`,
-    `SELECT owner, id, ${amounts} FROM owner_quotas ORDER BY owner DESC, id`);
+  const [directories, owners] = await read(mount, signal, `SELECT scope, PATH_OF(mount, scope) AS path, ${amounts} FROM nokv.quotas ORDER BY 2`,
+    `SELECT owner, id, ${amounts} FROM nokv.owner_quotas ORDER BY owner DESC, id`);
   const columns = (first) => [[first, 'long'], ['Size', 'usage'], ['Files and directories', 'usage'], ['Actions', 'number usage']];
   page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Quotas'), mountChoice('quotas', mounts),
     ...(visitor.isSuperuser ? [addForDirectory(mount), addForOwner(mount)] : [])),

@@ -13,7 +13,7 @@ const EXAMPLES = [
   ['Largest files', "SELECT path, size, mtime\nFROM files\nWHERE type = 'FILE'\nORDER BY size DESC\nLIMIT 20"],
   ['Space by directory', "SELECT path, files, bytes\nFROM DU('/', 1)\nORDER BY bytes DESC"],
   ['Space by extension', "SELECT extension, count(*) AS files, sum(size) AS bytes\nFROM files\nWHERE type = 'FILE'\nGROUP BY extension\nORDER BY bytes DESC"],
-  ['Snapshots', 'SELECT label, PATH_OF(mount, root_inode) AS path, read_version, created_at\nFROM snapshots\nORDER BY created_at DESC'],
+  ['Snapshots', 'SELECT label, PATH_OF(mount, root_inode) AS path, read_version, created_at\nFROM nokv.snapshots\nORDER BY created_at DESC'],
   ['Tables', 'SHOW TABLES'],
 ];
 

@@ -54,7 +54,7 @@ export function viewQuery(view) {
 /** Returns the query for the size of a directory in each of some snapshots. */
 export function growthQuery({ path, measure }, snapshots) {
   return `SELECT s.label, s.read_version, d.${MEASURES[measure].column}\n`
-    + `FROM snapshots s, LATERAL DU(${visibleLiteral(path)}, snapshot => s.read_version) d\n`
+    + `FROM nokv.snapshots s, LATERAL DU(${visibleLiteral(path)}, snapshot => s.read_version) d\n`
     + `WHERE s.read_version IN (${snapshots.map((one) => integer(one.version)).join(', ')})\nORDER BY s.read_version`;
 }
 

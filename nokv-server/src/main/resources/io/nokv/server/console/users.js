@@ -145,7 +145,7 @@ export async function users(page, _, signal) {
     'SELECT user_name, superuser, login, role, uid, gid, mount, directory, PATH_OF(mount, directory) AS path, privilege FROM USERS() ORDER BY user_name, mount, path NULLS FIRST',
     'SELECT u.rolname AS user_name, r.rolname AS role FROM pg_catalog.pg_auth_members m JOIN pg_catalog.pg_roles u ON u.oid = m.member'
       + ' JOIN pg_catalog.pg_roles r ON r.oid = m.roleid ORDER BY 2',
-    "SELECT mount FROM mounts WHERE state = 'ACTIVE' ORDER BY mount");
+    "SELECT mount FROM nokv.mounts WHERE state = 'ACTIVE' ORDER BY mount");
   const all = [...groupBy(rows, 'user_name')];
   const memberships = groupBy(members, 'user_name');
   const roles = all.filter(([, [row]]) => row.login !== 'YES').map(([role]) => role);

@@ -32,7 +32,7 @@ function snapshotRow(directory, one, held) {
 
 /** Adds the bytes that the snapshots hold. They take longer to compute than the rest of the page. */
 async function showHeldBytes(mount, cells, signal) {
-  const [rows] = await read(mount, signal, 'SELECT root_inode, read_version, held_bytes, held_blob_bytes FROM snapshots'
+  const [rows] = await read(mount, signal, 'SELECT root_inode, read_version, held_bytes, held_blob_bytes FROM nokv.snapshots'
     + ` WHERE read_version IN (${[...cells.keys()].map((key) => integer(key.split(' ')[1])).join(', ')})`);
   for (const row of rows) {
     const parts = [[row.held_blob_bytes, 'blobs'], [row.held_bytes, 'metadata']].filter(([value]) => Number(value) > 0);

@@ -83,6 +83,13 @@ final class ForeignKeyResolver {
                         + "\" cannot be implemented: columns \"" + from.name() + "\" and \"" + to.name()
                         + "\" have incompatible types").withHint("give both columns the same type");
             }
+            if (from.hasExactTimes() != to.hasExactTimes()) {
+                throw SqlState.DATATYPE_MISMATCH
+                        .failure("foreign key constraint \"" + key.name()
+                                + "\" cannot be implemented: only one of the columns \""
+                                + from.name() + "\" and \"" + to.name() + "\" was created in PostgreSQL mode")
+                        .withHint("convert the older column with ALTER COLUMN ... TYPE");
+            }
         }
     }
 }

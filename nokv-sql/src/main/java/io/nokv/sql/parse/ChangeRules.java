@@ -49,7 +49,7 @@ final class ChangeRules {
             case SOURCES -> "use the function DROP_SOURCE";
             case CHANGES -> "lower the limits in the table journals";
             case SUBTREES -> "use nokv authority or the gRPC call ChangeAuthority";
-            case OPEN_FILES, LOCKS -> "end the session with DELETE FROM sessions";
+            case OPEN_FILES, LOCKS -> "end the session with DELETE FROM nokv.sessions";
             case CONTENTS, EXTENTS -> "delete the file, or use WriteContent over gRPC";
             default -> null;
         };

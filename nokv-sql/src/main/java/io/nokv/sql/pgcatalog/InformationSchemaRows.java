@@ -123,6 +123,10 @@ final class InformationSchemaRows {
                         .set("is_generated", "NEVER")
                         .set("is_updatable", yesOrNo(table.access().superuser().contains("w")));
                 precision(row, column);
+                if (table.definition() != null && column.type().element() == 0
+                        && table.definition().columns().get(number - 1).hasExactTimes()) {
+                    row.set("datetime_precision", table.definition().columns().get(number - 1).timeDigits());
+                }
                 identity(row, column);
             }
         }

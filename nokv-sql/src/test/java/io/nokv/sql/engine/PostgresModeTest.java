@@ -9,6 +9,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -153,5 +154,80 @@ final class PostgresModeTest {
             assertEquals("false", run(configured, like));
             assertEquals("repeatable read", run(configured, "SHOW default_transaction_isolation"));
         }
+    }
+
+    @Test
+    void newTimeColumnsKeepMicroseconds() {
+        enable();
+        for (String kind : List.of("", "TEMP")) {
+            for (String type : List.of("timestamptz", "timestamp(6)", "time")) {
+                String at = "'1969-12-31 23:59:59.";
+                execute("CREATE " + kind + " TABLE t (k " + type + " PRIMARY KEY, v " + type + ", n int)",
+                        "CREATE INDEX ON t (v DESC)",
+                        "INSERT INTO t (k, n) VALUES (" + at + "001', 3), (" + at + "000002', 2), (" + at
+                                + "000001', 1), (" + at + "0', 0)",
+                        "UPDATE t SET v = k");
+                check("23505", "INSERT INTO t (k) VALUES (" + at + "0000012')");
+                for (String column : List.of("k", "v")) {
+                    check("0 1 2 3", "SELECT n FROM t ORDER BY " + column);
+                    check("2", "SELECT n FROM t WHERE " + column + " = " + at + "000002'");
+                    check("2 3", "SELECT n FROM t WHERE " + column + " > " + at + "000001' ORDER BY n");
+                    check("59000002", "SELECT extract(microseconds FROM max(" + column + ")) FROM t WHERE " + column
+                            + " < " + at + "001'");
+                }
+                check("1 2", "SELECT b.n FROM t a JOIN t b ON b.k = a.v + interval '1 microsecond' ORDER BY 1");
+                check("4", "SELECT count(DISTINCT v) FROM t");
+                execute("DROP TABLE t");
+            }
+        }
+    }
+
+    @Test
+    void aDeclaredPrecisionRounds() {
+        enable();
+        execute("CREATE TABLE t (a time(0) UNIQUE, b time(4), c time[] UNIQUE)",
+                "INSERT INTO t VALUES ('1:2:3.5', '1:2:3.12345', '{1:2:3.000001}')",
+                "ALTER TABLE t ADD d time(5) DEFAULT '1:2:3.123456'", "CREATE TABLE u (LIKE t)");
+        check("01:02:04 01:02:03.1235 01:02:03.12346",
+                "SELECT concat_ws(' ', a, b, d) FROM t WHERE c = '{1:2:3.000001}'");
+        check("changed 1", "INSERT INTO t (a) VALUES ('1:2:3.9') ON CONFLICT (a) DO UPDATE SET b = NULL");
+        check("0 4 null 5",
+                "SELECT datetime_precision FROM information_schema.columns WHERE table_name = 'u' ORDER BY ordinal_position");
+        check("time(0) without time zone",
+                "SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum = 1");
+    }
+
+    @Test
+    void earlierColumnsKeepMillisecondsUntilTheyAreConverted() {
+        String time = "'2026-01-01 00:00:00.0019999'";
+        execute("CREATE TABLE t (k timestamptz(6) PRIMARY KEY)", "INSERT INTO t VALUES (" + time + ")");
+        check("1", "SELECT count(*) FROM t WHERE k = " + time + " AND k + interval '1 microsecond' = k");
+        check("01:02:03.123", "SELECT ('1:2:3.1239'::time + interval '999 microseconds')::text");
+        enable();
+        time = "'2026-01-01 00:00:00.0015'";
+        check("23505", "INSERT INTO t VALUES (" + time + ")");
+        check("1", "SELECT count(*) FROM t WHERE k < " + time);
+        check("42804", "CREATE TABLE child (k timestamptz REFERENCES t)");
+        execute("INSERT INTO files (path, mtime) VALUES ('/a', " + time + ")", "ALTER TABLE t ALTER k TYPE timestamptz",
+                "INSERT INTO t VALUES (" + time + ")",
+                "CREATE TABLE child (k timestamptz REFERENCES t)", "INSERT INTO child SELECT k FROM t");
+        check("23503", "DELETE FROM t WHERE k = " + time);
+        check("a", "SELECT name FROM entries WHERE mtime < " + time);
+        check("", "SELECT name FROM entries WHERE mtime >= " + time);
+    }
+
+    @Test
+    void aConversionNeedsUsingUnlessItIsAnAssignmentCast() {
+        List<String> warnings = new ArrayList<>();
+        session.sendNoticesTo(warnings::add);
+        execute("CREATE TABLE t (a bigint, b bigint, c text)", "INSERT INTO t VALUES (1, 1767225600, '1')",
+                "ALTER TABLE t ALTER a TYPE int", "ALTER TABLE t ALTER a TYPE timestamptz");
+        assertEquals(List.of(true), warnings.stream().map(text -> text.contains("USING")).toList());
+        enable();
+        check("42804", "ALTER TABLE t ALTER b TYPE timestamptz");
+        check("42804", "ALTER TABLE t ALTER c TYPE int");
+        execute("ALTER TABLE t ALTER b TYPE timestamptz USING to_timestamp(b)", "ALTER TABLE t ALTER b TYPE date",
+                "ALTER TABLE t ALTER b TYPE text");
+        check("2026-01-01", "SELECT b FROM t");
     }
 }

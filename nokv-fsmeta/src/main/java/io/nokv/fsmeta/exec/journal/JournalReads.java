@@ -79,7 +79,8 @@ public final class JournalReads {
         StoredJournal journal = find(view, mount);
         if (journal == null) {
             throw new NamespaceException(Reason.NOT_FOUND,
-                    "mount " + mount + " has no journal; an administrator can start one with INSERT INTO journals");
+                    "mount " + mount
+                            + " has no journal; an administrator can start one with INSERT INTO nokv.journals");
         }
         return journal;
     }

@@ -2,6 +2,7 @@ package io.nokv.system.expressions;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
@@ -95,8 +96,11 @@ final class JdbcClient implements AutoCloseable {
         }
         return switch (type.id()) {
             case DATE -> type.format((int) result.getObject(column, LocalDate.class).toEpochDay(), zone);
-            case TIME -> type.format((int) (result.getObject(column, LocalTime.class).toNanoOfDay() / 1_000_000), zone);
-            case TIMESTAMP -> type.format(result.getObject(column, Instant.class).toEpochMilli(), zone);
+            case TIME -> type.format(TimeValues.time(result.getObject(column, LocalTime.class).toNanoOfDay()), zone);
+            case TIMESTAMP -> {
+                Instant time = result.getObject(column, Instant.class);
+                yield type.format(TimeValues.timestamp(time.toEpochMilli(), time.getNano() % 1_000_000), zone);
+            }
             case BOOLEAN, DOUBLE, DECIMAL, VARBINARY -> type.format(value, zone);
             default -> result.getString(column);
         };

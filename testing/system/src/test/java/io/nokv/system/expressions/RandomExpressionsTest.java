@@ -100,6 +100,7 @@ final class RandomExpressionsTest {
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()),
                     postgres.port());
+            nokv.database().namespace().enablePostgresMode();
             insertRows(ports);
             for (Future<Void> thread : threads
                     .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports)))) {

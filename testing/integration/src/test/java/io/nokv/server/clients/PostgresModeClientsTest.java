@@ -1,0 +1,112 @@
+package io.nokv.server.clients;
+
+import static io.nokv.server.clients.ClientServer.columns;
+import static io.nokv.server.clients.ClientServer.execute;
+import static io.nokv.server.clients.ClientServer.rows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.server.Programs;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.ConfigFile;
+import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Tier;
+import io.nokv.testing.Tools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** PostgreSQL mode as commands, drivers and stock programs see it. */
+@Tag(Tier.SYSTEM)
+class PostgresModeClientsTest {
+    @TempDir
+    private Path directory;
+
+    private LocalServer start() {
+        return LocalServer.start(directory.resolve("data"),
+                ConfigFile.layers(null, directory).flag("--postgres-mode", "postgres.mode", true).config()
+                        .withPorts(null, 0, 0, 0).withPostgresPort(0));
+    }
+
+    private String nokv(String... arguments) {
+        return CapturedRun
+                .of(Stream.concat(Stream.of(arguments), Stream.of("--data", directory.resolve("data").toString()))
+                        .toArray(String[]::new))
+                .expect(0).out();
+    }
+
+    private static String url(LocalServer server) {
+        return "jdbc:postgresql://" + server.postgresAddress()
+                + "/default?user=ada&connectTimeout=0&sslResponseTimeout=600000";
+    }
+
+    @Test
+    void onlyTheCommandSwitchesAnExistingDatabase() {
+        assertTrue(nokv("postgres-mode").contains("BEGIN means READ COMMITTED"));
+        try (LocalServer server = start()) {
+            assertFalse(server.database().namespace().isPostgresMode());
+        }
+        nokv("postgres-mode", "--enable");
+        assertEquals("PostgreSQL mode is on.", nokv("postgres-mode").strip());
+        String out = nokv("sql", "-e",
+                "CREATE TABLE snapshots AS SELECT timestamptz '2026-01-01 00:00:00.123456' AS t; BEGIN; SHOW transaction_isolation; TABLE snapshots");
+        assertTrue(out.contains("read committed") && out.contains("00:00:00.123456"), out);
+        nokv("snapshot", "list");
+        nokv("user", "list");
+        nokv("fsck");
+    }
+
+    @Test
+    void allDriversAgreeAndKeepMicroseconds() throws SQLException {
+        List<Object> times = List.of(OffsetDateTime.parse("1969-12-31T23:59:59.999001Z"),
+                LocalDateTime.parse("2026-01-01T01:02:03.000001"), LocalTime.parse("01:02:03.123456"));
+        try (LocalServer server = start()) {
+            for (String url : List.of(url(server), url(server) + "&prepareThreshold=-1",
+                    "jdbc:nokv://" + server.jdbcAddress() + "/default")) {
+                try (Connection connection = DriverManager.getConnection(url)) {
+                    assertEquals(List.of("1"), rows(connection, "SELECT 1 WHERE 'a' LIKE '\\a'"));
+                    assertEquals(Connection.TRANSACTION_READ_COMMITTED, connection.getTransactionIsolation());
+                    execute(connection, "CREATE TABLE snapshots (a timestamptz PRIMARY KEY, b timestamp, c time)");
+                    assertEquals(List.of("snapshots"), columns(connection.getMetaData().getTables(null,
+                            connection.getSchema(), "%", new String[]{"TABLE"}), "TABLE_NAME"));
+                    assertEquals(List.of("01:02:03.123456"), rows(connection,
+                            "INSERT INTO snapshots VALUES (?, ?, ?) RETURNING c::text", times.toArray()));
+                    try (ResultSet row = connection.prepareStatement("SELECT * FROM snapshots").executeQuery()) {
+                        assertTrue(row.next());
+                        for (int i = 0; i < times.size(); i++) {
+                            assertEquals(times.get(i), row.getObject(i + 1, times.get(i).getClass()), url);
+                        }
+                        assertEquals(List.of("1"),
+                                rows(connection, "SELECT 1 FROM snapshots WHERE a = ?", row.getTimestamp(1)));
+                    }
+                    execute(connection, "DROP TABLE snapshots");
+                }
+            }
+        }
+    }
+
+    @Test
+    void alembicFindsNoChangeAndCopyKeepsMicroseconds() throws InterruptedException {
+        Tools.require("the conda-forge environment programs (it needs micromamba)",
+                Files.exists(Programs.installed("programs/installed")));
+        try (LocalServer server = start()) {
+            assertEquals(new Programs.Ended(0, "generate ok\ncopy ok\nevolve ok\ndowngrade ok\nprotect_files ok\n"),
+                    Programs.run(Map.of(), Programs.installed("programs/bin/python").toString(),
+                            "testing/integration/src/test/resources/io/nokv/server/clients/tables_with_alembic.py",
+                            "postgresql+psycopg://ada@" + server.postgresAddress() + "/default", directory.toString()));
+        }
+    }
+}
