@@ -39,7 +39,14 @@ public final class LocalServer implements AutoCloseable {
         return start(data, config());
     }
 
-    public static LocalServer start(Path data, NokvConfig config) {
+    /** Starts a server as the manual does. */
+public static LocalServer inPostgresMode(Path data) {
+LocalServer server = start(data);
+server.database().namespace().enablePostgresMode();
+return server;
+}
+
+public static LocalServer start(Path data, NokvConfig config) {
         return new LocalServer(StandaloneServer.start(data, config));
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The check whether SQL sessions start with the settings of the Debian package and the Helm chart. */
+/** The check whether SQL sessions start with PostgreSQL's dialect and isolation levels. */
 final class SqlDefaultsCheck {
     private static final Pattern REPORTED = Pattern
             .compile("(?m)^nokv_sql_defaults_info\\{postgres_dialect=\"(\\w+)\",read_committed=\"(\\w+)\"");

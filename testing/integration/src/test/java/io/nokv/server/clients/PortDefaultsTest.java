@@ -37,18 +37,18 @@ class PortDefaultsTest {
 
     @Test
     @Tag(Tier.SYSTEM)
-    void thePackagedConfigurationSelectsPostgresqlOnItsPortAndReadCommittedOnBoth() throws SQLException {
+    void thePackagedConfigurationCreatesADatabaseInPostgresMode() throws SQLException {
         NokvConfig config = ConfigFile.find(PACKAGED, directory)
                 .withPorts(null, 0, 0, 0).withPostgresPort(0);
         try (LocalServer server = LocalServer.start(directory, config);
                 Connection jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Connection postgres = DriverManager.getConnection("jdbc:postgresql://" + server.postgresAddress()
                         + "/default?user=me&connectTimeout=0&sslResponseTimeout=600000")) {
-            assertEquals("nokv", run(jdbc, "SHOW nokv.dialect"));
+            assertEquals("postgresql", run(jdbc, "SHOW nokv.dialect"));
             assertTrue(run(postgres, AVERAGE).endsWith(" bytes"));
             assertEquals("interval", run(postgres, "SELECT pg_typeof(now() - mtime)::text FROM inodes"));
             for (Connection connection : List.of(jdbc, postgres)) {
-                run(connection, "BEGIN ISOLATION LEVEL READ COMMITTED");
+                run(connection, "BEGIN");
                 assertEquals("read committed", run(connection, "SHOW transaction_isolation"));
             }
         }
@@ -63,9 +63,10 @@ class PortDefaultsTest {
         ConfigLayers layers = ConfigFile.layers(null, directory).flag("--postgres-defaults", "postgres.defaults", true);
         NokvConfig packaged = ConfigFile.find(PACKAGED, directory);
         assertEquals(packaged.jdbc(), layers.config().jdbc());
-        assertEquals(packaged.postgres(), layers.config().postgres());
+        assertEquals(packaged.postgres().dialect(), layers.config().postgres().dialect());
 
-        layers.environment(Map.of("NOKV_JDBC_READ_COMMITTED", "false"));
+        assertFalse(layers.config().postgres().mode());
+layers.environment(Map.of("NOKV_JDBC_READ_COMMITTED", "false"));
         assertFalse(layers.config().jdbc().readCommitted());
         assertEquals(List.of("postgresql, derived from postgres.defaults"),
                 layers.show().stream().filter(field -> field.name().equals("postgres.dialect"))

@@ -285,7 +285,7 @@ class ActionsBrowserTest {
         assertEquals("[]", rows("SELECT 1 FROM USERS() WHERE user_name LIKE 'x%'"));
 
         // The page does not depend on the default mount.
-        root.write("INSERT INTO mounts (mount) VALUES ('hers'); GRANT SELECT ON MOUNT hers TO \"ada.l@example\"");
+        root.write("INSERT INTO nokv.mounts (mount) VALUES ('hers'); GRANT SELECT ON MOUNT hers TO \"ada.l@example\"");
         browser.logIn("ada.l@example:" + password);
         browser.show("http://" + server.httpAddress() + "/console/", "users");
         browser.await(".user:only-child", "ada.l@example");
@@ -296,8 +296,8 @@ class ActionsBrowserTest {
     void showsSourcesAndConsumers() throws Exception {
         String path = "/followed/" + NAME;
         root.write("INSERT INTO files (path, type) VALUES (" + literal(path) + ", 'DIRECTORY');"
-                + "INSERT INTO journals (retention_ms) VALUES (86400000);"
-                + "INSERT INTO consumers (name, directory) VALUES ('labels', INODE_OF(" + literal(path) + "))");
+                + "INSERT INTO nokv.journals (retention_ms) VALUES (86400000);"
+                + "INSERT INTO nokv.consumers (name, directory) VALUES ('labels', INODE_OF(" + literal(path) + "))");
         namespace.sources().change("default", inode(path),
                 new SourceChange.Claim("s3://bucket/" + TEXT, "none", "follower-1", 3_600_000));
         open("root", "pipelines");
@@ -306,7 +306,7 @@ class ActionsBrowserTest {
         browser.await("[aria-label=Consumers] tr", "labels/followed/" + TEXT);
         browser.await("[aria-label=Consumers] .badge", "active");
         browser.await("[aria-label=Consumers]", "up to 24 h");
-        root.write("INSERT INTO consumers (name, follow_path) VALUES ('lost', '/no/such')");
+        root.write("INSERT INTO nokv.consumers (name, follow_path) VALUES ('lost', '/no/such')");
         open("root", "pipelines");
         browser.await("[aria-label=Consumers] tr", "lost/no/suchFilesdirectory gone");
         browser.assertFitsAPhone();

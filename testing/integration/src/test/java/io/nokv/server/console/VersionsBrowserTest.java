@@ -44,12 +44,13 @@ class VersionsBrowserTest {
     @BeforeAll
     static void start() {
         browser = BROWSER.get();
-        server = LocalServer.start(directory);
+        server = LocalServer.inPostgresMode(directory);
         new ConsoleRequests(server.httpAddress(), null).write("CREATE USER root SUPERUSER PASSWORD 'p'");
         root = new ConsoleRequests(server.httpAddress(), "root:p");
         root.write("""
                 INSERT INTO files (path, type) VALUES ('/team', 'DIRECTORY');
-                INSERT INTO journals (retention_ms) VALUES (86400000);
+                CREATE TABLE snapshots (n int); CREATE TABLE sources (n int); CREATE TABLE changes (n int);
+                INSERT INTO nokv.journals (retention_ms) VALUES (86400000);
                 CREATE USER ada PASSWORD 'p'; GRANT ALL ON DIRECTORY '/team' TO ada;
                 CREATE USER eve PASSWORD 'p'; GRANT SELECT ON MOUNT "default" TO eve""");
     }
@@ -143,7 +144,7 @@ class VersionsBrowserTest {
         begin("tr:has(.badge)", "Retire");
         browser.click("dialog label", "although it is fixed");
         confirm("Retired");
-        assertEquals("[]", rows("SELECT 1 FROM snapshots WHERE fixed AND path = " + literal(path)));
+        assertEquals("[]", rows("SELECT 1 FROM nokv.snapshots WHERE fixed AND path = " + literal(path)));
         root.write("SELECT * FROM SNAPSHOT_SUBTREE(" + literal(path) + ", label => 'brief', ttl => 86400)");
         open(user, page);
         browser.await("[aria-label=Snapshots] tr:first-child [data-label=Expires]", ":");
@@ -217,7 +218,7 @@ class VersionsBrowserTest {
     void requeuesAndDiscardsChanges(String user) throws Exception {
         String path = "/team/" + user + "-inbox";
         root.write("INSERT INTO files (path, type) VALUES ('" + path + "', 'DIRECTORY');"
-                + "INSERT INTO consumers (name, directory, max_attempts) VALUES ('" + user + "', INODE_OF('" + path
+                + "INSERT INTO nokv.consumers (name, directory, max_attempts) VALUES ('" + user + "', INODE_OF('" + path
                 + "'), 1); INSERT INTO files (path) SELECT " + literal(path + "/" + TEXT)
                 + " || n FROM generate_series(1, 4) n");
         String states = "SELECT string_agg(state, ' ' ORDER BY path) FROM set_aside_changes WHERE consumer = '" + user

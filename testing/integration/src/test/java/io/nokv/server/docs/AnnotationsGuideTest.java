@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AnnotationsGuideTest {
     @Test
     void theGuideRunsAsWritten(@TempDir Path directory) throws SQLException {
-        try (LocalServer server = LocalServer.start(directory);
+        try (LocalServer server = LocalServer.inPostgresMode(directory);
                 Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Statement statement = connection.createStatement()) {
             String output = "";

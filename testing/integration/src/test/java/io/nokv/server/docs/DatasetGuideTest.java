@@ -56,7 +56,7 @@ final class DatasetGuideTest {
 
     @BeforeEach
     void start() {
-        server = LocalServer.start(directory.resolve("data"));
+        server = LocalServer.inPostgresMode(directory.resolve("data"));
     }
 
     @AfterEach

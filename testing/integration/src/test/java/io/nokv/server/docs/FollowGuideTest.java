@@ -52,7 +52,7 @@ final class FollowGuideTest {
         Files.writeString(directory.resolve("nokv"), "#!/bin/sh\necho $$ >> '" + directory + "/pids'\n"
                 + Jvm.nokv().shellLine("'-Djava.io.tmpdir=" + directory + "'"));
         Files.setPosixFilePermissions(directory.resolve("nokv"), PosixFilePermissions.fromString("rwx------"));
-        try (LocalServer server = LocalServer.start(directory.resolve("data"));
+        try (LocalServer server = LocalServer.inPostgresMode(directory.resolve("data"));
                 Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Statement statement = connection.createStatement()) {
             String output = "";

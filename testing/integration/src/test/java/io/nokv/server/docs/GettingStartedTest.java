@@ -76,7 +76,7 @@ class GettingStartedTest {
     }
 
     private String run(String command) throws IOException, InterruptedException {
-        if (command.equals(LAUNCHER + "server --postgres-defaults")) {
+        if (command.equals(LAUNCHER + "server")) {
             return startServer();
         }
         return command.startsWith(LAUNCHER) ? runNokv(command.substring(LAUNCHER.length())) : runShell(command);
@@ -109,7 +109,7 @@ class GettingStartedTest {
     }
 
     private String startServer() throws IOException {
-        server = ServerProcess.server(dataDirectory(), directory.resolve("server.log"), "--postgres-defaults");
+        server = ServerProcess.server(dataDirectory(), directory.resolve("server.log"));
         return server.readyLine();
     }
 

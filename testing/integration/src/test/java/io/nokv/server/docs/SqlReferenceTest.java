@@ -116,7 +116,7 @@ class SqlReferenceTest {
         List<String> failures = new ArrayList<>();
         Page overview = Page.of("docs/reference/sql/README.md");
         for (Page page : Page.allIn("docs/reference/sql")) {
-            try (Connection connection = DriverManager.getConnection(
+            try (Connection connection = inPostgresMode(
                     "jdbc:nokv:mem:" + Path.of(page.name()).getFileName().toString().replace(".md", "-page"))) {
                 failures.addAll(run(connection, overview));
                 if (!page.equals(overview)) {
@@ -200,4 +200,11 @@ class SqlReferenceTest {
             return session.catalog();
         }
     }
+
+private static Connection inPostgresMode(String url) throws SQLException {
+try (Connection first = DriverManager.getConnection(url); Statement statement = first.createStatement()) {
+statement.execute("ALTER SYSTEM SET nokv.postgres_mode = on");
+return DriverManager.getConnection(url);
+}
+}
 }

@@ -41,7 +41,7 @@ class UndoGuideTest {
     @Test
     void theGuideRevertsOneUsersChanges() throws Exception {
         Programs.require("psql", "psql", "--version");
-        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
+        try (LocalServer server = LocalServer.inPostgresMode(directory.resolve("data"))) {
             psql(server, "root", "CREATE USER root SUPERUSER PASSWORD 'p';");
             String before = psql(server, "root",
                     blocks.getFirst().text()
@@ -66,7 +66,7 @@ class UndoGuideTest {
             assertEquals(before, psql(server, "root", STATE));
 
             // A new journal omits the changes that are already reverted.
-            psql(server, "root", "DELETE FROM journals;" + blocks.getFirst().text());
+            psql(server, "root", "DELETE FROM nokv.journals;" + blocks.getFirst().text());
             psql(server, "ada", """
                     UPDATE files SET uid = 9, mode = 448 WHERE path = '/data/run-1';
                     DELETE FROM files WHERE path LIKE '/data/run-1%' OR path = '/data/latest';
