@@ -2,10 +2,13 @@ package io.nokv.sql.engine;
 
 import static io.nokv.sql.engine.RowLocksTest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import java.time.ZoneOffset;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +65,19 @@ final class PostgresModeTest {
     }
 
     @Test
+void itWaitsForTheUpgradeOfAllNodes() {
+try (SqlUnderTest mixed = new SqlUnderTest(NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
+@Override
+public @Nullable String pendingUpgrade(int format) {
+return format < 6 ? null : "node 2 runs an earlier release";
+}
+}))) {
+assertEquals("0A000", mixed.state(ENABLE));
+assertFalse(mixed.fs.namespace().isPostgresMode());
+}
+}
+
+@Test
     void usersTablesHideBuiltInOnes() {
         execute("CREATE TABLE old (n int)");
         check("42P07", "CREATE TABLE snapshots (n int)");

@@ -1,13 +1,10 @@
 package io.nokv.server.cli.sql;
 
-import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Terminal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code nokv postgres-mode}. */
@@ -27,10 +24,6 @@ public final class PostgresModeCommand extends UserCommand.InSql {
 
     @Option(names = "--enable", description = "Enables the mode for all mounts. It cannot be turned off again.")
     private boolean enable;
-
-    @Mixin
-    @SuppressWarnings("UnusedVariable") // Picocli reads it.
-    private @Nullable HelpOption help;
 
     public PostgresModeCommand(Terminal terminal) {
         super(terminal);
