@@ -40,13 +40,13 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /** Starts a server as the manual does. */
-public static LocalServer inPostgresMode(Path data) {
-LocalServer server = start(data);
-server.database().namespace().enablePostgresMode();
-return server;
-}
+    public static LocalServer inPostgresMode(Path data) {
+        LocalServer server = start(data);
+        server.database().namespace().enablePostgresMode();
+        return server;
+    }
 
-public static LocalServer start(Path data, NokvConfig config) {
+    public static LocalServer start(Path data, NokvConfig config) {
         return new LocalServer(StandaloneServer.start(data, config));
     }
 

@@ -65,19 +65,20 @@ final class PostgresModeTest {
     }
 
     @Test
-void itWaitsForTheUpgradeOfAllNodes() {
-try (SqlUnderTest mixed = new SqlUnderTest(NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
-@Override
-public @Nullable String pendingUpgrade(int format) {
-return format < 6 ? null : "node 2 runs an earlier release";
-}
-}))) {
-assertEquals("0A000", mixed.state(ENABLE));
-assertFalse(mixed.fs.namespace().isPostgresMode());
-}
-}
+    void itWaitsForTheUpgradeOfAllNodes() {
+        try (SqlUnderTest mixed = new SqlUnderTest(
+                NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
+                    @Override
+                    public @Nullable String pendingUpgrade(int format) {
+                        return format < 6 ? null : "node 2 runs an earlier release";
+                    }
+                }))) {
+            assertEquals("0A000", mixed.state(ENABLE));
+            assertFalse(mixed.fs.namespace().isPostgresMode());
+        }
+    }
 
-@Test
+    @Test
     void usersTablesHideBuiltInOnes() {
         execute("CREATE TABLE old (n int)");
         check("42P07", "CREATE TABLE snapshots (n int)");

@@ -66,7 +66,7 @@ class PortDefaultsTest {
         assertEquals(packaged.postgres().dialect(), layers.config().postgres().dialect());
 
         assertFalse(layers.config().postgres().mode());
-layers.environment(Map.of("NOKV_JDBC_READ_COMMITTED", "false"));
+        layers.environment(Map.of("NOKV_JDBC_READ_COMMITTED", "false"));
         assertFalse(layers.config().jdbc().readCommitted());
         assertEquals(List.of("postgresql, derived from postgres.defaults"),
                 layers.show().stream().filter(field -> field.name().equals("postgres.dialect"))

@@ -201,10 +201,10 @@ class SqlReferenceTest {
         }
     }
 
-private static Connection inPostgresMode(String url) throws SQLException {
-try (Connection first = DriverManager.getConnection(url); Statement statement = first.createStatement()) {
-statement.execute("ALTER SYSTEM SET nokv.postgres_mode = on");
-return DriverManager.getConnection(url);
-}
-}
+    private static Connection inPostgresMode(String url) throws SQLException {
+        try (Connection first = DriverManager.getConnection(url); Statement statement = first.createStatement()) {
+            statement.execute("ALTER SYSTEM SET nokv.postgres_mode = on");
+            return DriverManager.getConnection(url);
+        }
+    }
 }
