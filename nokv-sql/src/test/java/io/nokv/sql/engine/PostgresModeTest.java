@@ -181,7 +181,7 @@ final class PostgresModeTest {
             for (String type : List.of("timestamptz", "timestamp(6)", "time")) {
                 String at = "'1969-12-31 23:59:59.";
                 execute("CREATE " + kind + " TABLE t (k " + type + " PRIMARY KEY, v " + type + ", n int)",
-                        "CREATE INDEX ON t (v DESC)",
+                        "CREATE INDEX ON t (v, n)",
                         "INSERT INTO t (k, n) VALUES (" + at + "001', 3), (" + at + "000002', 2), (" + at
                                 + "000001', 1), (" + at + "0', 0)",
                         "UPDATE t SET v = k");
@@ -194,7 +194,9 @@ final class PostgresModeTest {
                             + " < " + at + "001'");
                 }
                 check("1 2", "SELECT b.n FROM t a JOIN t b ON b.k = a.v + interval '1 microsecond' ORDER BY 1");
-                check("4", "SELECT count(DISTINCT v) FROM t");
+                check("2 3", "SELECT n FROM t WHERE (v, n) > (" + at + "000001', 1) ORDER BY v, n");
+check("2 1 0", "SELECT n FROM t WHERE (v, n) < (" + at + "001', 3) ORDER BY v DESC");
+check("4", "SELECT count(DISTINCT v) FROM t");
                 execute("DROP TABLE t");
             }
         }
