@@ -7,6 +7,7 @@ import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.temporal.ChronoField;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 
@@ -33,7 +34,7 @@ public final class TimeValues {
     }
 
     static Number timestamp(LocalDateTime local, ZoneId zone) {
-        return timestamp(LocalTimes.instant(local, zone), local.getNano() % NANOS_PER_MILLI);
+        return timestamp(LocalTimes.instant(local, zone), local.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI);
     }
 
     public static Number time(long nanoOfDay) {

@@ -47,7 +47,8 @@ public final class RowCodec {
                 missing[i] = text == null
                         ? null
                         : DataTypes.of(table.columns().get(i).id()).parse(text, ZoneOffset.UTC);
-                if (missing[i] instanceof Object value && table.columns().get(i).hasExactTimes()) {
+                Object value = missing[i];
+                if (value != null && table.columns().get(i).hasExactTimes()) {
                     missing[i] = Constraints.conform(table.columns().get(i), value);
                 }
             }

@@ -195,8 +195,8 @@ final class PostgresModeTest {
                 }
                 check("1 2", "SELECT b.n FROM t a JOIN t b ON b.k = a.v + interval '1 microsecond' ORDER BY 1");
                 check("2 3", "SELECT n FROM t WHERE (v, n) > (" + at + "000001', 1) ORDER BY v, n");
-check("2 1 0", "SELECT n FROM t WHERE (v, n) < (" + at + "001', 3) ORDER BY v DESC");
-check("4", "SELECT count(DISTINCT v) FROM t");
+                check("2 1 0", "SELECT n FROM t WHERE (v, n) < (" + at + "001', 3) ORDER BY v DESC");
+                check("4", "SELECT count(DISTINCT v) FROM t");
                 execute("DROP TABLE t");
             }
         }

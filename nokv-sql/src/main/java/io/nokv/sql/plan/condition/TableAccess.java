@@ -205,7 +205,8 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
                 index.unique() || primaryKey == null ? Stream.empty() : primaryKey.columns().stream()).toList();
         return rowBounds.stream().filter(bound -> RexUtil.isDeterministic(bound.condition()))
                 .map(bound -> new IndexBounds.Edge(points, bound.lower(),
-                        key.stream().map(column -> table.columns().get(column).keyType()).toList(), bound.valuesOf(key)))
+                        key.stream().map(column -> table.columns().get(column).keyType()).toList(),
+                        bound.valuesOf(key)))
                 .toList();
     }
 

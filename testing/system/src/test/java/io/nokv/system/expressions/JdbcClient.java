@@ -99,7 +99,7 @@ final class JdbcClient implements AutoCloseable {
             case TIME -> type.format(TimeValues.time(result.getObject(column, LocalTime.class).toNanoOfDay()), zone);
             case TIMESTAMP -> {
                 Instant time = result.getObject(column, Instant.class);
-                yield type.format(TimeValues.timestamp(time.toEpochMilli(), time.getNano() % 1_000_000), zone);
+                yield type.format(TimeValues.timestamp(time.getEpochSecond() * 1_000, time.getNano()), zone);
             }
             case BOOLEAN, DOUBLE, DECIMAL, VARBINARY -> type.format(value, zone);
             default -> result.getString(column);
