@@ -61,6 +61,7 @@ class LookupTest(Case):
         CLIENT.punch(path, 0, 3)
         self.assertEqual((Extent(3, 6, old, 3, 9),), CLIENT.stat(path, content=True).content.extents)
         self.assertEqual(["referenced", "uploading", "unknown"], CLIENT.blob_states([old, new, "ab" * 16]))
+        self.assertLessEqual(set(CLIENT.retained_bytes()), {"trash", "history", "snapshots", "backups"})
         CLIENT.compact(path, [Extent(3, 6, old, 3, 9)], [Extent(3, 6, new)])
         self.assertEqual((Extent(3, 6, new),), CLIENT.stat(path, content=True).content.extents)
         CLIENT.set_xattr(path, "user.k", b"v", only="create")

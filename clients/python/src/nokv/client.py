@@ -225,6 +225,11 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls):
                 for state in self._call("GetBlobStates", pb.BlobsRequest(mount=self.mount, blobs=batch),
                                         pb.GetBlobStatesResponse).states]
 
+    def retained_bytes(self) -> dict[str, tuple[int, int]]:
+        """Returns the bytes of deleted files that "trash", "history", "snapshots" and "backups" keep at least, each with the Unix ms of its end or 0."""
+        response = self._call("MeasureRetainedBlobs", pb.MeasureRetainedBlobsRequest(mount=self.mount), pb.MeasureRetainedBlobsResponse)
+        return {enum_name(pb.RetainedBytesInfo.Cause, one.cause): (one.bytes, one.until_ms) for one in response.retained}
+
     def released(self, *, after: str = "", limit: int = PAGE) -> list[str]:
         """Returns blobs that no readable version refers to. They stay in this queue until they are acknowledged."""
         request = pb.ListReleasedBlobsRequest(mount=self.mount, after=bytes.fromhex(after), limit=limit)

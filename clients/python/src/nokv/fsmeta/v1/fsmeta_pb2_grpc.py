@@ -250,6 +250,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetBlobStatesResponse.FromString,
                 )
+        self.MeasureRetainedBlobs = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/MeasureRetainedBlobs',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsResponse.FromString,
+                )
         self.SetMountStorage = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/SetMountStorage',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountStorageRequest.SerializeToString,
@@ -921,6 +926,13 @@ class FSMetadataServicer(object):
 
     def GetBlobStates(self, request, context):
         """Returns whether the mount still needs each of the blobs.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def MeasureRetainedBlobs(self, request, context):
+        """Returns the bytes of deleted or overwritten files that wait for their release, by cause.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1660,6 +1672,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.GetBlobStates,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetBlobStatesResponse.SerializeToString,
+            ),
+            'MeasureRetainedBlobs': grpc.unary_unary_rpc_method_handler(
+                    servicer.MeasureRetainedBlobs,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsResponse.SerializeToString,
             ),
             'SetMountStorage': grpc.unary_unary_rpc_method_handler(
                     servicer.SetMountStorage,
@@ -2783,6 +2800,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetBlobStates',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetBlobStatesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def MeasureRetainedBlobs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/MeasureRetainedBlobs',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -1,7 +1,11 @@
 package io.nokv.server.cli;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.gateway.s3.S3Server;
+import io.nokv.gateway.s3.S3ServerOptions;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.ClusterNode;
@@ -15,6 +19,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,15 +70,40 @@ public final class TrainingRun {
         }
     }
 
-    private static void serve(Path data) {
+    private static void serve(Path data) throws IOException {
         try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
             HostPort grpc = HostPort.parse(server.grpcAddress());
             try (NamespaceClient client = NamespaceClient.connect(grpc.host(), grpc.port())) {
                 client.readDirPlus("default", Namespace.ROOT_INODE, null, 10, 0);
+                serveS3(client, data.resolveSibling("blobs"));
             }
             run("sql", "jdbc:nokv://" + server.jdbcAddress() + "/default", "-e",
                     "SELECT count(*) FROM entries; " + REPORT);
             run("stats", "--http", server.httpAddress());
+        }
+    }
+
+    private static void serveS3(NamespaceClient client, Path blobs) throws IOException {
+        try (MountContents contents = MountContents.open(client, "default",
+                ContentOptions.DEFAULT.withBlobDirectory(blobs));
+                S3Server gateway = S3Server.start(client, "default", contents, S3ServerOptions.onLoopback(0, null))) {
+            send(gateway, "PUT", "", "");
+            send(gateway, "PUT", "/a/key", "bytes");
+            send(gateway, "GET", "/a/key", "");
+            send(gateway, "GET", "?list-type=2", "");
+            send(gateway, "POST", "?delete", "<Delete><Object><Key>a/key</Key></Object></Delete>");
+        }
+    }
+
+    private static void send(S3Server gateway, String method, String target, String body) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            socket.getOutputStream().write(
+                    (method + " /bucket" + target + " HTTP/1.0\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                            .getBytes(StandardCharsets.US_ASCII));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (!response.startsWith("HTTP/1.1 200")) {
+                throw new IOException("the S3 request " + method + " " + target + " failed: " + response);
+            }
         }
     }
 

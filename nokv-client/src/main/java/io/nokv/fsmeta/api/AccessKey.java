@@ -14,6 +14,8 @@ import java.util.HexFormat;
 public record AccessKey(String id, String verifier, long createdAtMillis) {
     /** The prefix that turns an id into a login name. No user name contains a slash. */
     public static final String LOGIN_PREFIX = "access-key/";
+    /** The end of a login name that only succeeds if all servers check the key for each call of a pipeline. Those before 0.6.0 check it once per stream. */
+    public static final String PIPELINE_SUFFIX = "/pipeline";
     public static final int MAX_PER_USER = 100;
 
     /** Returns the SHA-256 of a token in hexadecimal. A token has 256 random bits, so it needs neither salt nor iterations. */

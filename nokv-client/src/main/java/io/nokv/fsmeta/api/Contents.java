@@ -95,6 +95,11 @@ public interface Contents {
         throw NamespaceException.notImplemented(this, "blobStates");
     }
 
+    /** Measures the bytes that wait for their release. Causes that keep nothing are omitted. */
+    default List<RetainedBytes> measureRetained(String mount) {
+        throw NamespaceException.notImplemented(this, "measureRetained");
+    }
+
     /** Replaces the blob store and the location prefixes of a mount, which may be retired. It moves no bytes. Only for administrators. */
     default Mount setStorage(String mount, MountStorage storage) {
         throw NamespaceException.notImplemented(this, "setStorage");

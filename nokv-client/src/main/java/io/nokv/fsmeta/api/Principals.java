@@ -6,6 +6,7 @@ import java.util.List;
  * The text form of an authenticated user: {@code name#id}. A connection keeps this text, so it cannot become a later user of the same name.
  * The empty text is the anonymous user. A bare name has no id and means the user who has that name now.
  * After a login with a token, the text is {@code name#id#role,role}, with the roles that the token confers; there may be none.
+ * After a login with an access key, it is {@code name#id/key}. That form is never sent to another node.
  */
 public final class Principals {
     /** The id of no user. It is also the owner of rows that were written without authentication or by an earlier release. */
@@ -13,6 +14,7 @@ public final class Principals {
 
     /** Cannot occur in a user name. */
     private static final char SEPARATOR = '#';
+    private static final char KEY_SEPARATOR = '/';
 
     private Principals() {}
 
@@ -27,6 +29,22 @@ public final class Principals {
     /** Returns the principal of a login with a token. The roles need not exist, but their names must be valid. */
     public static String ofToken(User user, List<String> roles) {
         return of(user) + SEPARATOR + String.join(",", roles);
+    }
+
+    /** Returns the principal of a login with an access key. It is valid only while the user has that key and may log in. */
+    public static String ofAccessKey(User user, String key) {
+        return user.name() + SEPARATOR + user.id() + KEY_SEPARATOR + key;
+    }
+
+    /** Returns the id of the access key with which the user has logged in, or the empty text. */
+    public static String accessKey(String principal) {
+        int separator = keySeparator(principal);
+        return separator < 0 ? "" : principal.substring(separator + 1);
+    }
+
+    private static int keySeparator(String principal) {
+        int id = principal.indexOf(SEPARATOR);
+        return id < 0 || isOfToken(principal) ? -1 : principal.indexOf(KEY_SEPARATOR, id);
     }
 
     /** Returns whether the user has logged in with a token. */
@@ -54,7 +72,7 @@ public final class Principals {
     /** Returns the user id, or {@link #NO_ID} for a bare name. Fails with NOT_AUTHENTICATED if the id is malformed. */
     public static long id(String principal) {
         int separator = principal.indexOf(SEPARATOR);
-        int end = rolesSeparator(principal);
+        int end = Math.max(rolesSeparator(principal), keySeparator(principal));
         try {
             return separator < 0
                     ? NO_ID

@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 
 /** The extended attributes in which the S3 gateway and imports store the headers of an upload. */
 public final class UploadHeaders {
-    /** The content encoding, and the metadata in which S3 tools record the times and digests of the uploaded bytes. */
-    private static final Pattern OF_BYTES = Pattern.compile("(user\\.)?s3\\.content-encoding|user\\.("
+    /** The content encoding, the checksum, the sizes of the parts, and the metadata in which S3 tools record the times and digests of the uploaded bytes. */
+    private static final Pattern OF_BYTES = Pattern.compile("(user\\.)?s3\\.(content-encoding|checksum|parts)|user\\.("
             + "(file-)?[acm]time|btime|goog-reserved-file-[am]time|src_last_modified_millis|(s3cmd|mc)-attrs"
             + "|content-md5|md5chksum|(md5|sha1|sha256|sha512)(sum)?|crc32c?)");
 

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContents;
@@ -32,6 +33,7 @@ import io.nokv.proto.fsmeta.v1.GetContentRequest;
 import io.nokv.proto.fsmeta.v1.GetContentResponse;
 import io.nokv.proto.fsmeta.v1.ListHoldsRequest;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
+import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
 import io.nokv.proto.fsmeta.v1.SetBlobOwnershipRequest;
@@ -147,6 +149,20 @@ final class RemoteContents implements Contents {
     public List<BlobState> blobStates(String mount, List<BlobId> blobs) {
         return connection.call(Rpc.GET_BLOB_STATES, request(mount, blobs)).getStatesList().stream()
                 .map(WireContents::state).toList();
+    }
+
+    @Override
+    public List<RetainedBytes> measureRetained(String mount) {
+        return connection
+                .callIfSupported(Rpc.MEASURE_RETAINED_BLOBS,
+                        MeasureRetainedBlobsRequest.newBuilder().setMount(mount).build(),
+                        "measuring the retained blobs requires a server of release 0.6.0 or later")
+                .getRetainedList().stream()
+                .filter(one -> one.getCauseValue() > 0 && one.getCauseValue() <= RetainedBytes.Cause.values().length)
+                .map(one -> new RetainedBytes(
+                        RetainedBytes.Cause.valueOf(one.getCause().name().substring("CAUSE_".length())), one.getBytes(),
+                        one.getUntilMs(), one.getLowerBound()))
+                .toList();
     }
 
     @Override

@@ -149,9 +149,16 @@ public final class S3RetryPolicy {
                 : hasCause(failure, ConnectException.class, UnknownHostException.class, SSLException.class);
     }
 
+    /** Returns whether the service has no space left, or the bucket has reached its quota in Ceph or MinIO. */
+    public static boolean meansFull(AwsServiceException e) {
+        return e.statusCode() == 507 || (e.awsErrorDetails() != null && String.valueOf(e.awsErrorDetails().errorCode())
+                .matches("QuotaExceeded|XMinioAdminBucketQuotaExceeded"));
+    }
+
     private static boolean isTemporaryResponse(AwsServiceException e) {
         // BadDigest means that the body was damaged on its way.
-        return (e.statusCode() >= 500 && e.statusCode() != 501) || e.statusCode() == 408 || e.isThrottlingException()
+        return (e.statusCode() >= 500 && e.statusCode() != 501 && !meansFull(e)) || e.statusCode() == 408
+                || e.isThrottlingException()
                 || (e.awsErrorDetails() != null
                         && String.valueOf(e.awsErrorDetails().errorCode()).matches("RequestTimeout|BadDigest"));
     }

@@ -122,8 +122,18 @@ public final class DirectoryStore implements BlobStore {
 
     @Override
     public void write(BlobId blob, byte[] bytes, int length) throws IOException {
-        write(prepare(blob), bytes, length);
-        force(shard(blob));
+        try {
+            write(prepare(blob), bytes, length);
+            force(shard(blob));
+        } catch (IOException e) {
+            // Java reports an errno only as text.
+            if (!String.valueOf(e.getMessage()).matches("(?is).*(no space left|quota exceeded).*")) {
+                throw e;
+            }
+            // The partial blob has taken the last free bytes.
+            Files.deleteIfExists(file(blob));
+            throw new StoreFullException(this, e);
+        }
     }
 
     private static void write(Path file, byte[] bytes, int length) throws IOException {

@@ -3,6 +3,7 @@ package io.nokv.content.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.content.s3.S3Clients;
+import io.nokv.content.s3.S3RetryPolicy;
 import io.nokv.fsmeta.api.BlobId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -55,9 +56,15 @@ public final class S3Store implements BlobStore {
 
     @Override
     public void write(BlobId blob, byte[] bytes, int length) throws IOException {
-        S3Objects.call(s3, "write blob " + blob + " to " + this,
-                () -> client.putObject(put -> put.bucket(bucket).key(key(blob)), RequestBody.fromContentProvider(
-                        () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream")));
+        try {
+            S3Objects.call(s3, "write blob " + blob + " to " + this,
+                    () -> client.putObject(put -> put.bucket(bucket).key(key(blob)), RequestBody.fromContentProvider(
+                            () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream")));
+        } catch (IOException e) {
+            throw e.getCause() instanceof AwsServiceException rejected && S3RetryPolicy.meansFull(rejected)
+                    ? new StoreFullException(this, e)
+                    : e;
+        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
 import java.util.List;
 import java.util.Set;
@@ -127,6 +128,12 @@ final class GuardedContents implements Contents {
     public List<BlobState> blobStates(String mount, List<BlobId> blobs) {
         requireWholeMount(mount);
         return all.contents().blobStates(mount, blobs);
+    }
+
+    @Override
+    public List<RetainedBytes> measureRetained(String mount) {
+        requireWholeMount(mount);
+        return all.contents().measureRetained(mount);
     }
 
     @Override

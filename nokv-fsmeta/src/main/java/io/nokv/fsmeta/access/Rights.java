@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.AccessKey;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Namespace;
@@ -23,6 +24,8 @@ final class Rights {
     private volatile long id;
     /** Null unless the user has logged in with a token. */
     private final TokenRoles tokenRoles;
+    /** Empty unless the user has logged in with an access key. */
+    private final String accessKey;
 
     /** @param principal in the form of {@link Principals} */
     Rights(AccessControl access, Users users, String principal) {
@@ -30,6 +33,7 @@ final class Rights {
         this.users = users;
         this.name = Principals.name(principal);
         this.id = Principals.id(principal);
+        this.accessKey = Principals.accessKey(principal);
         this.tokenRoles = Principals.isOfToken(principal) ? new TokenRoles(Principals.tokenRoles(principal)) : null;
         if (id == Principals.NO_ID) {
             find();
@@ -41,10 +45,19 @@ final class Rights {
         if (user != null && id == Principals.NO_ID) {
             id = user.id();
         }
-        if (user == null || user.id() != id) {
+        if (user == null || user.id() != id || (!accessKey.isEmpty() && !acceptsKey(user))) {
             return null;
         }
         return tokenRoles == null ? user : tokenRoles.addTo(user, users);
+    }
+
+    private boolean acceptsKey(User user) {
+        for (AccessKey key : user.accessKeys()) {
+            if (key.id().equals(accessKey)) {
+                return user.login();
+            }
+        }
+        return false;
     }
 
     /** Null: everything is allowed to everybody. NOT_AUTHENTICATED when the user is not there any more. */

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobOwnership;
@@ -12,12 +13,17 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.exec.content.BlobOwners;
 import io.nokv.fsmeta.exec.content.ContentReads;
 import io.nokv.fsmeta.exec.content.ReleaseQueue;
+import io.nokv.fsmeta.exec.content.RetainedBlobs;
 import io.nokv.fsmeta.exec.mount.ViewTable;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Contents} of an executor. Thread-safe. */
@@ -111,6 +117,27 @@ final class ExecutorContents implements Contents {
     @Override
     public List<BlobState> blobStates(String mount, List<BlobId> blobs) {
         return reading.pass(() -> ReleaseQueue.states(parts.mounts.reads(parts.runner.latest(), mount), blobs));
+    }
+
+    @Override
+    public List<RetainedBytes> measureRetained(String mount) {
+        List<RetainedBytes> retained = new ArrayList<>();
+        Attributes trash = namespace.batchGetAttr(mount, List.of(Namespace.TRASH_INODE), 0).getFirst();
+        long trashed = trash == null ? 0 : namespace.du(mount, Namespace.TRASH_INODE, 0).bytes();
+        if (trash != null && trashed > 0) {
+            // No tree was removed after the last change of the trash's root.
+            retained.add(new RetainedBytes(RetainedBytes.Cause.TRASH, trashed,
+                    parts.trashMillis == Long.MAX_VALUE
+                            ? 0
+                            : TimeUnit.NANOSECONDS.toMillis(trash.mtimeNs()) + parts.trashMillis,
+                    false));
+        }
+        retained.addAll(reading.pass(() -> {
+            View view = parts.runner.latest();
+            return RetainedBlobs.measure(view, parts.mounts.number(view, mount), parts.runner.history().retainedFrom(),
+                    parts.ports.clock().wallMillis(), parts.holds.list(view));
+        }));
+        return retained;
     }
 
     @Override

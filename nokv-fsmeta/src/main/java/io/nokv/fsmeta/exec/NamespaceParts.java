@@ -71,6 +71,7 @@ final class NamespaceParts {
     final TxnRunner runner;
     final StorePolicies policies;
     final Ports ports;
+    final long trashMillis;
     final ExpiryClock expiry;
     /** The value that {@code sync} returns. On a single server it is the version at which the namespace was opened. */
     final long asyncLeader;
@@ -115,6 +116,7 @@ final class NamespaceParts {
     volatile @Nullable TableCodec tableCodec;
 
     NamespaceParts(TxnRunner runner, Ports given, ExecutorOptions options) {
+        this.trashMillis = options.trashMillis();
         this.runner = runner;
         policies = StorePolicies.of(runner, options);
         // Every time that is stored is read through this clock, so that it detects each step that affects one.

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContents;
 import io.nokv.fsmeta.grpc.wire.WireHolds;
@@ -31,10 +32,13 @@ import io.nokv.proto.fsmeta.v1.HoldInfo;
 import io.nokv.proto.fsmeta.v1.ListHoldsResponse;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsResponse;
+import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsRequest;
+import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsResponse;
 import io.nokv.proto.fsmeta.v1.MountInfo;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
+import io.nokv.proto.fsmeta.v1.RetainedBytesInfo;
 import io.nokv.proto.fsmeta.v1.SetBlobOwnershipRequest;
 import io.nokv.proto.fsmeta.v1.SetMountStorageRequest;
 import io.nokv.proto.fsmeta.v1.UploadsResponse;
@@ -69,6 +73,7 @@ final class ContentCalls {
         binder.bind(Rpc.GET_BLOB_OWNERSHIP, this::ownership);
         binder.bind(Rpc.SET_BLOB_OWNERSHIP, this::setOwnership);
         binder.bind(Rpc.GET_BLOB_STATES, this::states);
+        binder.bind(Rpc.MEASURE_RETAINED_BLOBS, this::measureRetained);
         binder.bind(Rpc.SET_MOUNT_STORAGE, this::setStorage);
     }
 
@@ -179,6 +184,15 @@ final class ContentCalls {
         return GetBlobStatesResponse.newBuilder().addAllStates(namespace.contents()
                 .blobStates(WireRequests.mount(q.getMount()), WireContents.blobs(q.getBlobsList())).stream()
                 .map(WireContents::state).toList()).build();
+    }
+
+    MeasureRetainedBlobsResponse measureRetained(MeasureRetainedBlobsRequest q) {
+        MeasureRetainedBlobsResponse.Builder out = MeasureRetainedBlobsResponse.newBuilder();
+        for (RetainedBytes one : namespace.contents().measureRetained(WireRequests.mount(q.getMount()))) {
+            out.addRetainedBuilder().setCause(RetainedBytesInfo.Cause.valueOf("CAUSE_" + one.cause()))
+                    .setBytes(one.bytes()).setUntilMs(one.untilMillis()).setLowerBound(one.isLowerBound());
+        }
+        return out.build();
     }
 
     MountInfo setStorage(SetMountStorageRequest q) {

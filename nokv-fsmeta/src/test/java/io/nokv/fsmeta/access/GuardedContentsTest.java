@@ -69,6 +69,7 @@ class GuardedContentsTest {
             assertNull(contents.next());
         }
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.contents().released(MOUNT, null, 1)));
+        assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.contents().measureRetained(MOUNT)));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.contents().blobStates(MOUNT, blobs)));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.contents().acknowledge(MOUNT, blobs)));
     }

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RetainedBytes;
+import io.nokv.fsmeta.api.RetainedBytes.Cause;
 import io.nokv.testing.Tier;
 import java.util.List;
 import java.util.Set;
@@ -80,6 +83,39 @@ class BackupHoldTest {
             t.fs.clock.passMillis(MONTH_MILLIS);
             assertEquals(Set.of(blob), t.drain());
             assertEquals(List.of(without), t.contents().holds());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KV,1", "KV,3", "POSTGRES,1"})
+    @Tag(Tier.SYSTEM_CASES)
+    void theRetainedBytesNameEachCauseInTurn(TestStore store, int nodes) {
+        if (store == TestStore.POSTGRES) {
+            Tier.requireSystem();
+        }
+        try (ContentFixture t = new ContentFixture(store, nodes)) {
+            BlobId blob = newFile(t, "f");
+            t.file(ROOT, "copy", blob);
+            long size = t.fs.namespace().lookup(MOUNT, ROOT, FileName.of("f"), 0).attributes().size();
+            BackupHold hold = backUp(t, "h", MONTH_MILLIS);
+            long version = t.fs.namespace().snapshotSubtree(MOUNT, ROOT, "v1").readVersion();
+            t.fs.unlink(ROOT, "copy");
+            assertEquals(List.of(), t.contents().measureRetained(MOUNT));
+            t.fs.unlink(ROOT, "f");
+            RetainedBytes history = t.contents().measureRetained(MOUNT).getFirst();
+            assertEquals(new RetainedBytes(Cause.HISTORY, size, history.untilMillis(), false), history);
+            assertTrue(history.untilMillis() > t.fs.clock.wallMillis(), history::toString);
+            assertEquals(NONE, t.expire());
+            assertTrue(history.untilMillis() <= t.fs.clock.wallMillis(), history::toString);
+            assertEquals(List.of(new RetainedBytes(Cause.SNAPSHOTS, size, 0, false)),
+                    t.contents().measureRetained(MOUNT));
+            t.fs.namespace().retireSnapshot(MOUNT, ROOT, version);
+            assertEquals(NONE, t.expire());
+            assertEquals(List.of(new RetainedBytes(Cause.BACKUPS, size, hold.expiresAtMillis(), false)),
+                    t.contents().measureRetained(MOUNT));
+            t.contents().dropHold("h");
+            assertEquals(Set.of(blob), t.drain());
+            assertEquals(List.of(), t.contents().measureRetained(MOUNT));
         }
     }
 

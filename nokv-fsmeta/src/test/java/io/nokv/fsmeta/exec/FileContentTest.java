@@ -355,4 +355,16 @@ class FileContentTest {
                     files.stream().map(file -> t.fs.namespace().listXattrs(MOUNT, file, 0).size()).toList());
         }
     }
+
+    @Test
+    void newBytesGetANewCtimeWhileTheClockStandsStill() {
+        try (ContentFixture t = new ContentFixture()) {
+            long written = t.file(ROOT, "written", t.upload());
+            long cut = t.file(ROOT, "cut", t.upload());
+            long ctime = t.fs.namespace().getAttr(MOUNT, written, 0).ctimeNs();
+            assertEquals(ctime + 1, t.write(written, new Extent(0, 10, t.upload(), 0)).entry().attributes().ctimeNs());
+            assertEquals(ctime + 1, t.fs.apply(new Mutation.SetAttr(MOUNT, cut, null, null, null, 5L, null, null, null))
+                    .entry().attributes().ctimeNs());
+        }
+    }
 }

@@ -68,6 +68,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
@@ -112,6 +113,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -217,6 +219,9 @@ class EveryRpcTest {
                     c.contents().acknowledge(MOUNT, blobs);
                     return null;
                 })));
+        all.add(scenario(Rpc.MEASURE_RETAINED_BLOBS, call("measureRetained", MOUNT),
+                Stream.of(RetainedBytes.Cause.values()).map(cause -> new RetainedBytes(cause, 7, 8, true)).toList(),
+                c -> c.contents().measureRetained(MOUNT)));
         all.add(scenario(Rpc.GET_BLOB_STATES, call("blobStates", MOUNT, blobs), List.of(BlobState.values()),
                 c -> c.contents().blobStates(MOUNT, blobs)));
         MountStorage storage = new MountStorage("s3://b/p", List.of("s3://c/", "file:///d"), "http://localhost", "r");

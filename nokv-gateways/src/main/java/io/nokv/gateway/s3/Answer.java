@@ -1,14 +1,22 @@
 package io.nokv.gateway.s3;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.nokv.gateway.GatewayMetrics;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The answer to one request. */
 final class Answer {
-    final HttpExchange exchange;
+    private static final int MAX_WRITE_BYTES = 128 << 10;
 
-    Answer(HttpExchange exchange) {
+    private final HttpExchange exchange;
+    private final LongAdder sentBytes;
+    private String outcome = GatewayMetrics.OK;
+
+    Answer(HttpExchange exchange, LongAdder sentBytes) {
+        this.sentBytes = sentBytes;
         this.exchange = exchange;
     }
 
@@ -38,6 +46,26 @@ final class Answer {
         }
     }
 
+    /** Sends the headers, and returns the stream for the bytes of an object. */
+    OutputStream body(int status, long length) throws IOException {
+        exchange.sendResponseHeaders(status, length);
+        return new FilterOutputStream(exchange.getResponseBody()) {
+            /** The JDK's server keeps a buffer of twice the largest write for each connection. */
+            @Override
+            public void write(byte[] bytes, int offset, int count) throws IOException {
+                for (int done = 0; done < count; done += MAX_WRITE_BYTES) {
+                    out.write(bytes, offset + done, Math.min(count - done, MAX_WRITE_BYTES));
+                }
+                sentBytes.add(count);
+            }
+        };
+    }
+
+    /** Returns OK, or the code of the error that was sent. */
+    String outcome() {
+        return outcome;
+    }
+
     /** An answer without an end. */
     OutputStream stream(String type) throws IOException {
         header("Content-Type", type);
@@ -47,6 +75,7 @@ final class Answer {
     }
 
     void refuse(S3Exception e) throws IOException {
+        outcome = e.error().code;
         if (e.error() == S3Error.NOT_MODIFIED) {
             empty(e.error().status);
             return;

@@ -8,7 +8,6 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.stream.IntStream;
 /** The calls on buckets, other than the listings of objects. Thread-safe. */
 final class BucketCalls {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
-    private static final int MAX_DELETED = 1_000;
     private static final int BATCH = 500;
 
     private final Objects objects;
@@ -180,44 +178,5 @@ final class BucketCalls {
     Xml emptyConfiguration(Request request, String element) {
         objects.bucket(request.bucket(), 0);
         return Xml.of(element).close(element);
-    }
-
-    void streamEvents(Answer answer, Request request) throws IOException {
-        Events events = new Events(objects, request);
-        try (Namespace.Watch watch = events.watch(0)) {
-            events.send(watch, answer.stream("application/x-ndjson"));
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.CANCELLED && e.reason() != Reason.CLOSED) {
-                throw e;
-            }
-        }
-    }
-
-    Xml deleteObjects(Request request, InputStream body) throws IOException {
-        XmlElement delete = XmlElement.parse(body);
-        delete.requireChildren(Set.of("Object", "Quiet")::contains);
-        List<XmlElement> named = delete.all("Object");
-        if (named.isEmpty() || named.size() > MAX_DELETED) {
-            throw S3Error.MALFORMED_XML
-                    .because("DeleteObjects takes 1 to " + MAX_DELETED + " objects, not " + named.size());
-        }
-        objects.requireBucket(request.bucket(), 0);
-        boolean isQuiet = Boolean.parseBoolean(String.valueOf(delete.textOf("Quiet")).strip());
-        Xml xml = Xml.of("DeleteResult");
-        for (XmlElement object : named) {
-            String key = object.all("Key").stream().map(XmlElement::text).findFirst().orElse("");
-            try {
-                object.requireChildren(Set.of("Key", "VersionId", "ETag", "Size", "LastModifiedTime")::contains);
-                ObjectCalls.requireLatest(Request.version(object.textOf("VersionId")));
-                objects.delete(request.bucket(), key, Preconditions.of(object));
-                if (!isQuiet) {
-                    xml.open("Deleted").put("Key", key).close("Deleted");
-                }
-            } catch (S3Exception e) {
-                xml.open("Error").put("Key", key).put("Code", e.error().code).put("Message", e.getMessage())
-                        .close("Error");
-            }
-        }
-        return xml.close("DeleteResult");
     }
 }

@@ -4,7 +4,6 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
@@ -29,7 +28,7 @@ final class BucketTree {
             }
         }
         this.directory = found != 0 ? found : objects.bucket(bucket, version);
-        this.base = prefix.substring(0, found != 0 ? end : 0).getBytes(StandardCharsets.UTF_8);
+        this.base = KeyText.bytes(prefix.substring(0, found != 0 ? end : 0));
     }
 
     /** Returns a page of keys of the bucket. The range has the prefix of this tree, and no end. */

@@ -1,9 +1,15 @@
 package io.nokv.gateway.s3;
 
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +17,61 @@ import org.jspecify.annotations.Nullable;
 enum ChecksumAlgorithm {
     CRC32, CRC32C, CRC64NVME, MD5, SHA1, SHA256, SHA512;
 
+    private static final Map<String, ChecksumAlgorithm> BY_HEADER = Arrays.stream(values())
+            .collect(Collectors.toMap(ChecksumAlgorithm::header, algorithm -> algorithm));
+
+    private final String header = "x-amz-checksum-" + name().toLowerCase(Locale.ROOT);
+
     /** Returns the algorithm of a lower-case header name, or null if it names none. */
     static @Nullable ChecksumAlgorithm ofHeader(String name) {
-        return Arrays.stream(values()).filter(algorithm -> algorithm.header().equals(name)).findFirst().orElse(null);
+        return BY_HEADER.get(name);
+    }
+
+    /** Returns the algorithm with a name in any case, or null if there is none. */
+    static @Nullable ChecksumAlgorithm named(@Nullable String name) {
+        return name == null ? null : ofHeader("x-amz-checksum-" + name.toLowerCase(Locale.ROOT));
     }
 
     String header() {
-        return "x-amz-checksum-" + name().toLowerCase(Locale.ROOT);
+        return header;
+    }
+
+    boolean isCrc() {
+        return this == CRC32 || this == CRC32C || this == CRC64NVME;
+    }
+
+    /** Returns the CRC of a concatenation from those of its two parts: the first is multiplied by x to the power of the second part's bits. */
+    byte[] concatenate(byte[] first, byte[] second, long secondLength) {
+        long one = 1L << (Byte.SIZE * first.length - 1);
+        long crc = new BigInteger(1, first).longValue();
+        long factor = one >>> Byte.SIZE;
+        for (long rest = secondLength; rest != 0; rest >>>= 1) {
+            crc = (rest & 1) == 0 ? crc : multiply(crc, factor, one);
+            factor = multiply(factor, factor, one);
+        }
+        return bigEndian(crc ^ new BigInteger(1, second).longValue(), first.length);
+    }
+
+    /** Multiplies two polynomials modulo that of the CRC. Their bits are reflected, so {@code one} is the highest. */
+    private long multiply(long a, long b, long one) {
+        long polynomial = switch (this) {
+            case CRC32 -> 0xEDB88320L;
+            case CRC32C -> 0x82F63B78L;
+            case CRC64NVME -> Crc64Nvme.REFLECTED_POLYNOMIAL;
+            default -> throw new IllegalStateException(this + " is not a CRC");
+        };
+        long product = 0;
+        long shifted = b;
+        for (long bit = one; bit != 0; bit >>>= 1) {
+            product ^= (a & bit) == 0 ? 0 : shifted;
+            shifted = (shifted >>> 1) ^ ((shifted & 1) == 0 ? 0 : polynomial);
+        }
+        return product;
+    }
+
+    private static byte[] bigEndian(long value, int bytes) {
+        return Arrays.copyOfRange(ByteBuffer.allocate(Long.BYTES).putLong(value).array(), Long.BYTES - bytes,
+                Long.BYTES);
     }
 
     /** Returns the name of the XML element that holds the checksum of a part. */
@@ -60,9 +114,9 @@ enum ChecksumAlgorithm {
 
         @Override
         protected byte[] engineDigest() {
-            byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(crc.getValue()).array();
+            byte[] value = bigEndian(crc.getValue(), bytes);
             crc.reset();
-            return Arrays.copyOfRange(value, Long.BYTES - bytes, Long.BYTES);
+            return value;
         }
 
         @Override
@@ -74,11 +128,12 @@ enum ChecksumAlgorithm {
     /** CRC-64/NVME, the default of the AWS CLI. The JDK has no implementation. */
     private static final class Crc64Nvme implements Checksum {
         private static final long REFLECTED_POLYNOMIAL = 0x9A6C9329AC4BC9B5L;
-        private static final long[] TABLE = new long[256];
+        /** Entry 256 * N + B is the CRC of the byte B followed by N zero bytes, so that one step takes eight bytes. */
+        private static final long[] TABLE = new long[256 * Long.BYTES];
 
         static {
             for (int i = 0; i < TABLE.length; i++) {
-                long value = i;
+                long value = i < 256 ? i : TABLE[i - 256];
                 for (int bit = 0; bit < Byte.SIZE; bit++) {
                     value = (value >>> 1) ^ ((value & 1) == 0 ? 0 : REFLECTED_POLYNOMIAL);
                 }
@@ -95,8 +150,17 @@ enum ChecksumAlgorithm {
 
         @Override
         public void update(byte[] bytes, int offset, int length) {
-            for (int i = offset; i < offset + length; i++) {
-                update(bytes[i]);
+            ByteBuffer in = ByteBuffer.wrap(bytes, offset, length).order(ByteOrder.LITTLE_ENDIAN);
+            while (in.remaining() >= Long.BYTES) {
+                long word = state ^ in.getLong();
+                long next = 0;
+                for (int i = 0; i < Long.BYTES; i++) {
+                    next ^= TABLE[256 * (Long.BYTES - 1 - i) + (int) ((word >>> (Byte.SIZE * i)) & 0xff)];
+                }
+                state = next;
+            }
+            while (in.hasRemaining()) {
+                update(in.get());
             }
         }
 

@@ -52,7 +52,9 @@ final class ChunkedBody extends InputStream {
         if (count < 0) {
             throw S3Error.INCOMPLETE_BODY.because("the body ends within a part");
         }
-        sha256.update(into, offset, count);
+        if (chain != null) {
+            sha256.update(into, offset, count);
+        }
         left -= count;
         return count;
     }

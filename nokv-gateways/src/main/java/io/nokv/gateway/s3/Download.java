@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** GetObject and HeadObject, with conditions and ranges. */
 final class Download {
-    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int FIRST_BYTES = 1 << 16;
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
     /** The headers that a query parameter {@code response-NAME} overrides. */
     private static final List<String> OVERRIDES = List.of("cache-control", "content-disposition", "content-encoding",
@@ -22,7 +22,7 @@ final class Download {
     private Download() {}
 
     static void answer(Answer answer, Request request, Objects objects) throws IOException {
-        for (String header : OVERRIDES) {
+        for (String header : overrides(request)) {
             if (!HeaderText.isValid(request.query().getOrDefault("response-" + header, ""))) {
                 throw S3Error.INVALID_ARGUMENT.because("response-" + header + " must not contain a control character");
             }
@@ -38,29 +38,46 @@ final class Download {
             answer.header("Content-Length", Long.toString(length)).empty(status);
             return;
         }
-        try (InputStream bytes = objects.contents.read(object.attributes().inode(), range.from, range.to,
-                object.version())) {
-            // A failure in the first read still gets an error response. A later one can only break the connection.
-            byte[] buffer = new byte[BUFFER_BYTES];
-            int first = bytes.readNBytes(buffer, 0, buffer.length);
+        // A failure in the first bytes still gets an error response. A later one can only break the connection.
+        try (InputStream bytes = objects.read(object, range.from, range.to)) {
+            byte[] first = new byte[(int) Math.min(length, FIRST_BYTES)];
+            int count = bytes.readNBytes(first, 0, first.length);
             putHeaders(answer, request, object, range);
-            answer.exchange.sendResponseHeaders(status, length);
-            OutputStream out = answer.exchange.getResponseBody();
-            for (int count = first; count >= 0; count = bytes.read(buffer)) {
-                out.write(buffer, 0, count);
+            OutputStream out = answer.body(status, length);
+            out.write(first, 0, count);
+            if (count < length) {
+                bytes.transferTo(out);
             }
         }
+    }
+
+    /** Returns the range of a part. An object that was not uploaded in parts has one. */
+    private static Range part(Answer answer, int number, StoredObject object) {
+        List<Long> sizes = List.of(object.size());
+        if (object.storedEtag() != null && object.storedEtag().contains("-")) {
+            sizes = PartSizes.parse(object.ofBytes(StoredObject.PARTS), object.size());
+            if (sizes.isEmpty()) {
+                throw S3Error.NOT_IMPLEMENTED
+                        .because("the sizes of this object's parts are not stored; request a range");
+            }
+            answer.header("x-amz-mp-parts-count", Integer.toString(sizes.size()));
+        }
+        if (number > sizes.size()) {
+            throw S3Error.INVALID_PART_NUMBER.because("cannot read part " + number + " of " + sizes.size());
+        }
+        long from = PartSizes.sum(sizes.subList(0, number - 1));
+        return new Range(from, from + sizes.get(number - 1), sizes.get(number - 1) > 0);
     }
 
     private static Range range(Answer answer, Request request, StoredObject object) {
         long size = object.size();
         String text = request.header("range");
-        if (request.has("partNumber") && (text != null || Uploads.partNumber(request) != 1
-                || object.storedEtag() != null && object.storedEtag().contains("-"))) {
-            throw S3Error.NOT_IMPLEMENTED.because("the gateway does not store the bounds of parts; request a range");
-        }
-        if (text == null || !isCurrent(request.header("if-range"), object)) {
-            return new Range(0, size, request.has("partNumber") && size > 0);
+        if (request.has("partNumber") && text != null) {
+            throw S3Error.INVALID_REQUEST.because("a request cannot have both Range and partNumber");
+        } else if (request.has("partNumber")) {
+            return part(answer, Uploads.partNumber(request), object);
+        } else if (text == null || !isCurrent(request.header("if-range"), object)) {
+            return new Range(0, size, false);
         }
         Matcher range = RANGE.matcher(text);
         if (!range.matches() || text.equals("bytes=-")) {
@@ -85,10 +102,12 @@ final class Download {
 
     private static void putHeaders(Answer answer, Request request, StoredObject object, Range range) {
         object.headers().forEach(answer::header);
-        for (String header : OVERRIDES) {
-            if (request.has("response-" + header)) {
-                answer.header(header, HeaderText.encode(request.query().get("response-" + header)));
-            }
+        for (String header : overrides(request)) {
+            answer.header(header, HeaderText.encode(request.query().get("response-" + header)));
+        }
+        ObjectChecksum checksum = request.header("x-amz-checksum-mode") == null ? null : object.checksum();
+        if (checksum != null && range.to - range.from == object.size()) {
+            checksum.addTo(answer);
         }
         if (range.isPartial) {
             answer.header("Content-Range", "bytes " + range.from + "-" + (range.to - 1) + "/" + object.size());
@@ -96,5 +115,11 @@ final class Download {
         if (request.version() != 0) {
             answer.header("x-amz-version-id", Long.toString(request.version()));
         }
+    }
+
+    private static List<String> overrides(Request request) {
+        return request.query().isEmpty()
+                ? List.of()
+                : OVERRIDES.stream().filter(header -> request.has("response-" + header)).toList();
     }
 }

@@ -4,17 +4,21 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +27,9 @@ import java.util.stream.Stream;
 final class Events {
     private record Name(long parent, FileName name) {}
 
-    private static final long PATIENCE_MILLIS = 10_000;
+    /** The database, the inode of the bucket, and the cursor of a watch. */
+    private static final Pattern CURSOR = Pattern.compile("([0-9a-f]{1,16})-([0-9a-f]{1,16})-([1-9a-f][0-9a-f]{0,15})");
+    private static final long HEARTBEAT_MILLIS = 10_000;
     /** Within this time the other events of a transaction have come, too. */
     private static final long SAME_COMMIT_MILLIS = 100;
     private static final int MAX_HANDLED = 10_000;
@@ -38,35 +44,91 @@ final class Events {
     /** The names that the current transaction has changed most recently. Each of its steps has an event, but an object needs only one. */
     private final SequencedSet<Name> handled = new LinkedHashSet<>();
     private long handledVersion;
+    /** Null if the client uses no cursors, and empty to start at the latest version. */
+    private final String requestedCursor;
+    private long databaseId;
+    private long lastLineNanos = System.nanoTime();
 
     Events(Objects objects, Request request) {
         this.objects = objects;
         this.bucket = request.bucket();
         this.prefix = request.query().getOrDefault("prefix", "");
+        this.requestedCursor = request.query().get("cursor");
         this.root = objects.bucket(bucket, 0);
         this.filter = Stream.of(request.query().get("events").split(",")).filter(name -> name.startsWith("s3:"))
                 .toList();
     }
 
-    Namespace.Watch watch(long cursor) {
-        return objects.namespace.watchSubtree(objects.mount, root, cursor);
+    /** Streams events until the client disconnects. If the watch fails after the response has begun, the last line has the error. */
+    void stream(Answer answer) throws IOException {
+        try (Namespace.Watch watch = watch()) {
+            databaseId = watch.databaseId();
+            OutputStream out = answer.header("x-nokv-cursor", cursor(watch.cursor())).stream("application/x-ndjson");
+            try {
+                send(watch, out);
+            } catch (NamespaceException e) {
+                S3Exception error = e.reason() == Reason.VERSION_TOO_OLD
+                        ? S3Error.CURSOR_EXPIRED.because(e.getMessage())
+                        : Objects.translate(e, S3Error.INTERNAL_ERROR);
+                ObjectNode line = newLine();
+                line.putObject("Error").put("Code", error.error().code).put("Message", error.getMessage());
+                write(out, line);
+            }
+        }
     }
 
-    /** Until the client has gone, which a write finds out: an empty line comes when nothing happens. */
-    void send(Namespace.Watch watch, OutputStream out) throws IOException {
+    private Namespace.Watch watch() {
+        if (requestedCursor == null || requestedCursor.isEmpty()) {
+            return objects.namespace.watchSubtree(objects.mount, root, 0);
+        }
+        Matcher cursor = CURSOR.matcher(requestedCursor);
+        if (!cursor.matches() || HexFormat.fromHexDigitsToLong(cursor.group(3)) < 0) {
+            throw S3Error.INVALID_ARGUMENT.because("invalid cursor: " + requestedCursor);
+        } else if (HexFormat.fromHexDigitsToLong(cursor.group(2)) != root) {
+            throw S3Error.CURSOR_EXPIRED.because(
+                    "the cursor belongs to another bucket, or to an earlier one of this name; list the bucket again");
+        }
+        return objects.namespace.watchSubtree(objects.mount, root, HexFormat.fromHexDigitsToLong(cursor.group(3)))
+                .requireDatabase(HexFormat.fromHexDigitsToLong(cursor.group(1)));
+    }
+
+    private String cursor(long position) {
+        return Long.toHexString(databaseId) + "-" + Long.toHexString(root) + "-" + Long.toHexString(position);
+    }
+
+    private static ObjectNode newLine() {
+        ObjectNode line = JSON.createObjectNode();
+        line.putArray("Records");
+        return line;
+    }
+
+    /** @param line null for an empty line */
+    private void write(OutputStream out, ObjectNode line) throws IOException {
+        if (line != null) {
+            out.write(JSON.writeValueAsBytes(line));
+        }
+        out.write('\n');
+        out.flush();
+        lastLineNanos = System.nanoTime();
+    }
+
+    private void send(Namespace.Watch watch, OutputStream out) throws IOException {
         WatchEvent removed = null;
         while (true) {
-            WatchEvent event = watch.next(removed == null ? PATIENCE_MILLIS : SAME_COMMIT_MILLIS);
+            long handledCursor = watch.cursor();
+            WatchEvent event = watch.next(removed == null ? HEARTBEAT_MILLIS : SAME_COMMIT_MILLIS);
             if (removed != null && !isReplacement(removed, event)) {
                 line(out, "s3:ObjectRemoved:Delete", removed);
             }
             removed = null;
-            if (event == null) {
-                out.write('\n');
-                out.flush();
-                continue;
+            // Heartbeats detect a disconnect, and keep the cursor from expiring while the filter drops all events.
+            if (System.nanoTime() - lastLineNanos >= TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS) / 2) {
+                write(out,
+                        requestedCursor == null
+                                ? null
+                                : newLine().put("cursor", cursor(event == null ? watch.cursor() : handledCursor)));
             }
-            if (event.name() == null) {
+            if (event == null || event.name() == null) {
                 continue;
             }
             boolean isFirst = markHandled(event);
@@ -108,39 +170,58 @@ final class Events {
         return before != null && !objects.hasSameBytes(before.attributes(), version - 1, entry.attributes(), version);
     }
 
-    /** Whether the entry went because another one took its place in the same transaction. */
-    private static boolean isReplacement(WatchEvent removed, WatchEvent next) {
-        return next != null && next.version() == removed.version() && next.parent() == removed.parent()
+    /** Returns whether another object has taken the place of a removed one in the same transaction. */
+    private boolean isReplacement(WatchEvent removed, WatchEvent next) {
+        boolean isSameName = next != null && next.version() == removed.version() && next.parent() == removed.parent()
                 && removed.name().equals(next.name()) && next.kind() != WatchEvent.Kind.REMOVED;
+        Entry successor = isSameName ? entry(next.inode(), next.version()) : null;
+        return successor != null && !successor.attributes().isDirectory();
     }
 
-    private void line(OutputStream out, String name, WatchEvent event) throws IOException {
-        if (!isRequested(name)) {
+    private void line(OutputStream out, String nameForObject, WatchEvent event) throws IOException {
+        boolean removes = nameForObject.startsWith("s3:ObjectRemoved");
+        boolean moves = event.kind() == WatchEvent.Kind.RENAMED_FROM || event.kind() == WatchEvent.Kind.RENAMED_TO;
+        if (!moves && !isRequested(nameForObject)) {
             return;
         }
-        boolean removes = name.startsWith("s3:ObjectRemoved");
-        // As it was then, since it may be gone or elsewhere by now.
+        // The entry may have been moved or removed since.
         long version = event.version() - (removes ? 1 : 0);
         Entry entry = entry(event.inode(), version);
-        String path = entry == null || entry.attributes().isDirectory() ? null : path(event.parent(), version);
-        String key = path == null ? null : path + new String(event.name().bytes(), StandardCharsets.UTF_8);
-        if (key == null || !key.startsWith(prefix)
+        boolean isPrefix = entry != null && entry.attributes().isDirectory();
+        String name = !isPrefix ? nameForObject : removes ? "s3:PrefixRemoved:Move" : "s3:PrefixCreated:Move";
+        if (entry == null || (isPrefix && !moves) || !isRequested(name)) {
+            return;
+        }
+        String key = key(event.parent(), event.name(), isPrefix, version);
+        if (key == null || !(key.startsWith(prefix) || (isPrefix && prefix.startsWith(key)))
                 || (event.kind() == WatchEvent.Kind.CHANGED && !isRewritten(entry, version))) {
             return;
         }
-        ObjectNode line = JSON.createObjectNode();
-        ObjectNode record = line.putArray("Records").addObject().put("eventVersion", "2.1").put("eventSource", "nokv")
-                .put("eventTime", Instant.now().toString()).put("eventName", name);
+        ObjectNode line = newLine().put("cursor", cursor(event.cursor()));
+        ObjectNode record = line.withArrayProperty("Records").addObject().put("eventVersion", "2.1")
+                .put("eventSource", "nokv")
+                .put("eventTime", Instant.ofEpochMilli(event.version() >>> Identifiers.VERSION_LOGICAL_BITS).toString())
+                .put("eventName", name);
         ObjectNode s3 = record.putObject("s3").put("s3SchemaVersion", "1.0");
         s3.putObject("bucket").put("name", bucket);
         ObjectNode object = s3.putObject("object").put("key", Uris.encode(key, true)).put("sequencer",
                 "%016X".formatted(event.cursor()));
-        if (!removes) {
+        if (!removes && !isPrefix) {
             object.put("size", entry.attributes().size());
         }
-        out.write(JSON.writeValueAsBytes(line));
-        out.write('\n');
-        out.flush();
+        String other = event.otherName() == null
+                ? null
+                : key(event.otherParent(), event.otherName(), isPrefix, event.version() - (removes ? 0 : 1));
+        if (other != null) {
+            object.put(removes ? "movedTo" : "movedFrom", Uris.encode(other, true));
+        }
+        write(out, line);
+    }
+
+    /** Returns null if the directory was not in the bucket. */
+    private String key(long directory, FileName name, boolean isPrefix, long version) {
+        String path = path(directory, version);
+        return path == null ? null : path + KeyText.of(name.bytes()) + (isPrefix ? "/" : "");
     }
 
     /** Of a directory, relative to the bucket; null when it was not below it. */
@@ -151,7 +232,7 @@ final class Events {
             if (entry == null || entry.name() == null) {
                 return null;
             }
-            path.insert(0, new String(entry.name().bytes(), StandardCharsets.UTF_8) + "/");
+            path.insert(0, KeyText.of(entry.name().bytes()) + "/");
             at = entry.parent();
         }
         return path.toString();

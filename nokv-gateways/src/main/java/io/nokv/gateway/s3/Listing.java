@@ -36,10 +36,6 @@ final class Listing {
         this.maxKeys = Math.min(request.number("max-keys", MOST_KEYS), MOST_KEYS);
     }
 
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
     Xml answer() {
         boolean second = request.query().getOrDefault("list-type", "").equals("2");
         String token = request.query().get("continuation-token");
@@ -53,10 +49,11 @@ final class Listing {
         } else {
             next = null;
         }
-        Xml xml = Xml.of("ListBucketResult").put("Name", request.bucket()).put("Prefix", name(request, utf8(prefix)))
+        Xml xml = Xml.of("ListBucketResult").put("Name", request.bucket())
+                .put("Prefix", name(request, KeyText.bytes(prefix)))
                 .put("MaxKeys", maxKeys).put("IsTruncated", next != null);
         if (!delimiter.isEmpty()) {
-            xml.put("Delimiter", name(request, utf8(delimiter)));
+            xml.put("Delimiter", name(request, KeyText.bytes(delimiter)));
         }
         if (isEncoded(request)) {
             xml.put("EncodingType", "url");
@@ -66,13 +63,13 @@ final class Listing {
             if (token != null) {
                 xml.put("ContinuationToken", token);
             } else if (!after.isEmpty()) {
-                xml.put("StartAfter", name(request, utf8(after)));
+                xml.put("StartAfter", name(request, KeyText.bytes(after)));
             }
             if (next != null) {
                 xml.put("NextContinuationToken", Base64.getUrlEncoder().withoutPadding().encodeToString(next));
             }
         } else {
-            xml.put("Marker", name(request, utf8(after)));
+            xml.put("Marker", name(request, KeyText.bytes(after)));
             if (next != null) {
                 xml.put("NextMarker", name(request, last()));
             }
@@ -95,8 +92,8 @@ final class Listing {
     static byte[] after(String after, String prefix, String delimiter) {
         int end = delimiter.isEmpty() || !after.startsWith(prefix) ? -1 : after.indexOf(delimiter, prefix.length());
         return end < 0
-                ? Bytes.successor(utf8(after))
-                : Bytes.prefixEnd(utf8(after.substring(0, end + delimiter.length())));
+                ? Bytes.successor(KeyText.bytes(after))
+                : Bytes.prefixEnd(KeyText.bytes(after.substring(0, end + delimiter.length())));
     }
 
     private byte[] last() {
@@ -110,7 +107,7 @@ final class Listing {
         version = objects.version(request.bucket(), request.version());
         while (next != null && found.size() + commonPrefixes.size() < maxKeys) {
             int left = maxKeys - found.size() - commonPrefixes.size();
-            TreePage page = bucket.list(new TreeRange(utf8(prefix), next, Bytes.EMPTY,
+            TreePage page = bucket.list(new TreeRange(KeyText.bytes(prefix), next, Bytes.EMPTY,
                     grouped ? Directories.GROUPS : Directories.EMPTY),
                     List.of(StoredObject.LEGACY_ETAG), left, version);
             next = page.next();
@@ -135,7 +132,8 @@ final class Listing {
         byte[] end = Bytes.prefixEnd(common);
         List<TreePage.Item> behind = end == null
                 ? List.of()
-                : bucket.list(new TreeRange(utf8(prefix), end, Bytes.EMPTY, Directories.EMPTY), List.of(), 1, version)
+                : bucket.list(new TreeRange(KeyText.bytes(prefix), end, Bytes.EMPTY, Directories.EMPTY), List.of(), 1,
+                        version)
                         .items();
         return behind.isEmpty() ? null : behind.getFirst().key();
     }
@@ -144,8 +142,8 @@ final class Listing {
     static byte[] commonPrefix(byte[] key, String prefix, String delimiter) {
         // One char a byte, so that places in the text are places in the key.
         String text = new String(key, StandardCharsets.ISO_8859_1);
-        String wanted = new String(utf8(delimiter), StandardCharsets.ISO_8859_1);
-        int at = text.indexOf(wanted, utf8(prefix).length);
+        String wanted = new String(KeyText.bytes(delimiter), StandardCharsets.ISO_8859_1);
+        int at = text.indexOf(wanted, KeyText.bytes(prefix).length);
         return at < 0 ? null : text.substring(0, at + wanted.length()).getBytes(StandardCharsets.ISO_8859_1);
     }
 
@@ -160,7 +158,7 @@ final class Listing {
     }
 
     static String name(Request request, byte[] key) {
-        return isEncoded(request) ? Uris.encode(key, true) : new String(key, StandardCharsets.UTF_8);
+        return isEncoded(request) ? Uris.encode(KeyText.of(key), true) : KeyText.of(key);
     }
 
     private static byte[] decode(String token) {

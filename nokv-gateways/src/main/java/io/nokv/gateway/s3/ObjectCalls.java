@@ -1,7 +1,6 @@
 package io.nokv.gateway.s3;
 
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Content;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -29,19 +28,34 @@ final class ObjectCalls {
         this.uploads = uploads;
     }
 
-    void put(Answer answer, Request request, InputStream body) throws IOException {
-        objects.requireWritable(request.bucket(), request.key()); // Fails before the bytes arrive.
+    void put(Answer answer, Request request, PayloadBody body) throws IOException {
         Preconditions conditions = Preconditions.of(request, "");
-        try (ObjectData data = ObjectData.receive(objects, body)) {
-            objects.put(request.bucket(), request.key(), data, StoredObject.described(request.headers()), conditions,
-                    List.of());
-            answer.header("ETag", data.etag()).empty(200);
+        Map<String, String> xattrs = xattrs(request);
+        // The commit checks the user's rights, but the user must not write a blob before that.
+        try (ObjectData data = ObjectData.receive(objects, body, objects.contents.inlineBytes(),
+                () -> objects.requireWritable(request.bucket(), request.key()))) {
+            objects.put(request.bucket(), request.key(), data, xattrs, conditions, List.of());
+            acknowledge(answer, data);
         }
+    }
+
+    /** Returns the headers and the tags of a new object as extended attributes. */
+    static Map<String, String> xattrs(Request request) {
+        Map<String, String> xattrs = StoredObject.described(request.headers());
+        xattrs.putAll(Tags.of(request));
+        return xattrs;
+    }
+
+    private static void acknowledge(Answer answer, ObjectData data) throws IOException {
+        if (data.checksum() != null) {
+            data.checksum().addTo(answer);
+        }
+        answer.header("ETag", data.etag()).empty(200);
     }
 
     void delete(Answer answer, Request request) throws IOException {
         requireLatest(request.version());
-        objects.delete(request.bucket(), request.key(), Preconditions.of(request, ""));
+        new Deletions(objects, request.bucket()).delete(request.key(), Preconditions.of(request, ""));
         answer.empty(204);
     }
 
@@ -49,12 +63,6 @@ final class ObjectCalls {
         if (version != 0) {
             throw S3Error.NOT_IMPLEMENTED.because("a version is a snapshot and cannot be deleted; retire the snapshot");
         }
-    }
-
-    /** Returns an empty set, because tags cannot be set. The AWS CLI reads the tags before a multipart copy. */
-    Xml tags(Request request) {
-        objects.find(request.bucket(), request.key(), request.version());
-        return Xml.of("Tagging").open("TagSet").close("TagSet").close("Tagging");
     }
 
     /** Reads the source of a copy, and checks its conditions. The copy gets the bytes of that read. */
@@ -86,31 +94,41 @@ final class ObjectCalls {
         if (!replaces && source.version == 0 && source.path.equals(request.path())) {
             throw S3Error.INVALID_REQUEST.because("a copy of an object to itself must replace its metadata");
         }
-        try (ObjectData data = ObjectData.copy(objects, from, 0, from.size(), Content.MAX_EXTENTS, from.storedEtag())) {
-            Attributes made = objects.put(request.bucket(), request.key(), data,
-                    replaces ? StoredObject.described(request.headers()) : from.described(), conditions, List.of());
+        Map<String, String> xattrs = replaces
+                ? StoredObject.described(request.headers())
+                : StoredObject.described(from.xattrs());
+        xattrs.putAll("REPLACE".equalsIgnoreCase(request.header("x-amz-tagging-directive"))
+                ? Tags.of(request)
+                : Tags.of(from.xattrs()));
+        try (ObjectData data = ObjectData.copy(objects, from,
+                ChecksumAlgorithm.named(request.header("x-amz-checksum-algorithm")))) {
+            Attributes made = objects.put(request.bucket(), request.key(), data, xattrs, conditions, List.of());
             answer.xml(copyResult("CopyObjectResult", made, data));
         }
     }
 
     private static Xml copyResult(String element, Attributes made, ObjectData data) {
-        return Xml.of(element).put("LastModified", Instant.ofEpochSecond(0, made.mtimeNs())).put("ETag", data.etag())
-                .close(element);
+        Xml xml = Xml.of(element).put("LastModified", Instant.ofEpochSecond(0, made.mtimeNs())).put("ETag",
+                data.etag());
+        if (data.checksum() != null) {
+            data.checksum().addTo(xml);
+        }
+        return xml.close(element);
     }
 
-    Xml beginUpload(Request request) {
+    Xml beginUpload(Answer answer, Request request) {
         objects.requireWritable(request.bucket(), request.key());
         objects.requireBucket(request.bucket(), 0);
         return Xml.of("InitiateMultipartUploadResult").put("Bucket", request.bucket()).put("Key", request.key())
-                .put("UploadId", uploads.begin(request)).close("InitiateMultipartUploadResult");
+                .put("UploadId", uploads.begin(answer, request)).close("InitiateMultipartUploadResult");
     }
 
-    void putPart(Answer answer, Request request, InputStream body) throws IOException {
+    void putPart(Answer answer, Request request, PayloadBody body) throws IOException {
         Uploads.Open upload = uploads.find(request);
         int number = Uploads.partNumber(request);
-        try (ObjectData data = ObjectData.receive(objects, body)) {
+        try (ObjectData data = ObjectData.receive(objects, body.storing(upload.algorithm()), 0, () -> {})) {
             uploads.put(upload, number, data);
-            answer.header("ETag", data.etag()).empty(200);
+            acknowledge(answer, data);
         }
     }
 
@@ -130,14 +148,18 @@ final class ObjectCalls {
                         + source.size() + " bytes of the source, not " + text);
             }
         }
-        try (ObjectData data = ObjectData.copy(objects, source, from, to, Uploads.maxExtents(to - from), null)) {
+        try (ObjectData data = ObjectData.copyPart(objects, source, from, to, upload.algorithm())) {
             answer.xml(copyResult("CopyPartResult", uploads.put(upload, number, data), data));
         }
     }
 
     Xml completeUpload(Request request, InputStream body) throws IOException {
-        String etag = uploads.complete(request, XmlElement.parse(body));
-        return Xml.of("CompleteMultipartUploadResult").put("Location", request.path()).put("Bucket", request.bucket())
-                .put("Key", request.key()).put("ETag", etag).close("CompleteMultipartUploadResult");
+        Uploads.Completed object = uploads.complete(request, XmlElement.parse(body));
+        Xml xml = Xml.of("CompleteMultipartUploadResult").put("Location", request.path())
+                .put("Bucket", request.bucket()).put("Key", request.key()).put("ETag", object.etag());
+        if (object.checksum() != null) {
+            object.checksum().addTo(xml);
+        }
+        return xml.close("CompleteMultipartUploadResult");
     }
 }

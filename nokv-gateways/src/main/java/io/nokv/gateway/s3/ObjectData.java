@@ -4,13 +4,10 @@ import io.nokv.content.MountContents;
 import io.nokv.content.StagedContent;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
-import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The durable bytes of an object or a part that is not published yet. Closing it before {@link #published} aborts its upload. Not thread-safe. */
@@ -19,68 +16,101 @@ final class ObjectData implements AutoCloseable {
 
     private final Content content;
     private final String etag;
+    private final @Nullable ObjectChecksum checksum;
+    private final @Nullable String partSizes;
     private final @Nullable StagedContent upload;
 
-    private ObjectData(long size, List<Extent> extents, String etag, @Nullable StagedContent upload) {
-        this.content = Content.ofExtents(size, extents).withChecksum(MountContents.ETAG_PREFIX + etag);
-        this.etag = '"' + etag + '"';
+    private ObjectData(Content content, String etag, @Nullable ObjectChecksum checksum, @Nullable String partSizes,
+            @Nullable StagedContent upload) {
+        this.content = content.withChecksum(MountContents.ETAG_PREFIX + etag);
+        this.etag = etag;
+        this.checksum = checksum;
+        this.partSizes = partSizes;
         this.upload = upload;
     }
 
-    /** Returns data that refers to existing blobs. */
-    static ObjectData of(long size, List<Extent> extents, String etag) {
-        return new ObjectData(size, extents, etag, null);
+    private ObjectData(Content content, PayloadBody ended, @Nullable StagedContent upload) {
+        this(content, SignatureV4.hex(ended.digest(ChecksumAlgorithm.MD5)), ended.checksum(), null, upload);
     }
 
-    /** Stores a stream in new blobs. */
-    static ObjectData receive(Objects objects, InputStream in) throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        int count = in.readNBytes(buffer, 0, buffer.length);
-        if (count == 0) {
-            return of(0, List.of(), StoredObject.EMPTY_MD5);
+    /** Returns data that refers to existing blobs. */
+    static ObjectData of(Content content, String etag, @Nullable ObjectChecksum checksum, @Nullable String partSizes) {
+        return new ObjectData(content, etag, checksum, partSizes, null);
+    }
+
+    /**
+     * Stores a body inline if it has at most {@code inlineBytes}, and otherwise in new blobs.
+     *
+     * @param beforeUpload runs before anything is written to the blob store
+     */
+    static ObjectData receive(Objects objects, PayloadBody in, int inlineBytes, Runnable beforeUpload)
+            throws IOException {
+        in.compute(ChecksumAlgorithm.MD5);
+        byte[] start = in.readNBytes(Content.MAX_INLINE_BYTES + 1);
+        if (start.length <= inlineBytes) {
+            return new ObjectData(start.length == 0 ? MountContents.EMPTY : Content.inline(start), in, null);
         }
-        MessageDigest md5 = ChecksumAlgorithm.MD5.newDigest();
+        beforeUpload.run();
         StagedContent upload = objects.contents.stage(0);
         try {
-            for (; count > 0; count = in.readNBytes(buffer, 0, buffer.length)) {
-                upload.write(buffer, 0, count);
-                md5.update(buffer, 0, count);
+            upload.write(start);
+            if (start.length > Content.MAX_INLINE_BYTES) {
+                byte[] buffer = new byte[BUFFER_BYTES];
+                for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                    upload.write(buffer, 0, count);
+                }
             }
-            Content content = upload.finish();
-            return new ObjectData(content.size(), content.extents(), SignatureV4.hex(md5.digest()), upload);
+            return new ObjectData(upload.finish(), in, upload);
         } catch (IOException | RuntimeException e) {
             upload.close();
             throw e;
         }
     }
 
-    /**
-     * Copies a range of an object. The copy shares the blobs if the range has at most {@code maxExtents} extents, and otherwise gets blobs of its own.
-     *
-     * @param etag null to compute the MD5, which reads the bytes
-     */
-    static ObjectData copy(Objects objects, StoredObject source, long from, long to, int maxExtents,
-            @Nullable String etag) throws IOException {
-        if (from == to) {
-            return of(0, List.of(), StoredObject.EMPTY_MD5);
-        }
-        long inode = source.attributes().inode();
-        ContentPage page = objects.namespace.contents().read(objects.mount, inode, from, to - from, maxExtents,
-                source.version());
-        try (InputStream bytes = objects.contents.read(inode, from, to, source.version())) {
-            if (page.content().kind() != Content.Kind.EXTENTS || page.next() != 0) {
-                return receive(objects, bytes);
-            }
-            return of(to - from,
-                    page.content().extents().stream().map(extent -> extent.at(extent.offset() - from)).toList(),
-                    etag != null ? etag : SignatureV4.hex(digest(bytes, ChecksumAlgorithm.MD5.newDigest()).digest()));
+    /** Copies an object. {@code algorithm} is null to keep that of the source. */
+    static ObjectData copy(Objects objects, StoredObject source, @Nullable ChecksumAlgorithm algorithm)
+            throws IOException {
+        ObjectChecksum old = source.checksum();
+        ChecksumAlgorithm before = old == null ? null : old.algorithm();
+        ChecksumAlgorithm after = algorithm == null ? before : algorithm;
+        Content shared = shared(objects, source, 0, source.size(), Content.MAX_EXTENTS);
+        // Opening the source fails if its first bytes are missing.
+        try (PayloadBody bytes = PayloadBody.of(objects.read(source, 0, source.size())).storing(after)) {
+            return shared != null && source.storedEtag() != null && after == before
+                    ? of(shared, source.storedEtag(), old, source.ofBytes(StoredObject.PARTS))
+                    : copy(objects, shared, bytes, objects.contents.inlineBytes());
         }
     }
 
-    /** Adds a stream to a digest, and returns the digest. */
-    static MessageDigest digest(InputStream bytes, MessageDigest digest) throws IOException {
-        bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-        return digest;
+    /** Copies a range of an object into a part, which is never inline. */
+    static ObjectData copyPart(Objects objects, StoredObject source, long from, long to,
+            @Nullable ChecksumAlgorithm algorithm) throws IOException {
+        try (PayloadBody bytes = PayloadBody.of(objects.read(source, from, to)).storing(algorithm)) {
+            return copy(objects, shared(objects, source, from, to, Uploads.maxExtents(to - from)), bytes, 0);
+        }
+    }
+
+    private static ObjectData copy(Objects objects, @Nullable Content shared, PayloadBody bytes, int inlineBytes)
+            throws IOException {
+        if (shared == null) {
+            return receive(objects, bytes, inlineBytes, () -> {});
+        }
+        bytes.compute(ChecksumAlgorithm.MD5);
+        bytes.transferTo(OutputStream.nullOutputStream());
+        return new ObjectData(shared, bytes, null);
+    }
+
+    /** Returns a content that shares the blobs of a range, or null if the range is not in blobs or has more than {@code maxExtents}. */
+    private static @Nullable Content shared(Objects objects, StoredObject source, long from, long to, int maxExtents) {
+        if (from == to) {
+            return null;
+        }
+        ContentPage page = objects.namespace.contents().read(objects.mount, source.attributes().inode(), from,
+                to - from, maxExtents, source.version());
+        return page.content().kind() != Content.Kind.EXTENTS || page.next() != 0
+                ? null
+                : Content.ofExtents(to - from,
+                        page.content().extents().stream().map(extent -> extent.at(extent.offset() - from)).toList());
     }
 
     Content content() {
@@ -89,7 +119,24 @@ final class ObjectData implements AutoCloseable {
 
     /** Returns the ETag with quotes. */
     String etag() {
-        return etag;
+        return '"' + etag + '"';
+    }
+
+    @Nullable
+    ObjectChecksum checksum() {
+        return checksum;
+    }
+
+    /** Returns the extended attributes that describe these bytes. See {@link StoredObject#ofBytes}. */
+    Map<String, String> xattrs() {
+        Map<String, String> xattrs = new TreeMap<>();
+        if (checksum != null) {
+            xattrs.put(StoredObject.CHECKSUM, etag + " " + checksum.stored());
+        }
+        if (partSizes != null) {
+            xattrs.put(StoredObject.PARTS, etag + " " + partSizes);
+        }
+        return xattrs;
     }
 
     void published() {

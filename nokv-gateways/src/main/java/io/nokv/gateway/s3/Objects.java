@@ -25,21 +25,24 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.RetryPolicy;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Buckets and objects as directories and files of one mount. Every change is one transaction. Thread-safe for the gateway's own user; any other user gets an instance for each request. */
 final class Objects {
-    private static final NewInode DIRECTORY = NewInode.directory(0755);
+    static final NewInode DIRECTORY = NewInode.directory(0755);
     private static final NewInode FILE = NewInode.file(0644);
     /** How often a conditional change is tried while the object keeps changing in ways that satisfy its conditions. */
-    private static final int ATTEMPTS = 10;
+    static final int ATTEMPTS = 10;
 
     final Namespace namespace;
     final String mount;
@@ -93,8 +96,7 @@ final class Objects {
         byte[] top = served == null
                 ? Bytes.concat(new byte[]{'/'}, bucketName(bucket).bytes())
                 : served.snapshot().path().withoutTrailingSlash().bytes();
-        String below = key.isEmpty() ? "" : "/" + ObjectKey.of(key).relativePath();
-        return EntryPath.of(Bytes.concat(top, below.getBytes(StandardCharsets.UTF_8)))
+        return (key.isEmpty() ? EntryPath.of(top) : ObjectKey.of(key).below(top))
                 .with(served == null ? EntryPath.Symlinks.NONE : EntryPath.Symlinks.ALL);
     }
 
@@ -148,13 +150,14 @@ final class Objects {
         List<FileName> names = new ArrayList<>(name.names());
         names.set(names.size() - 1, FileName.of(UUID.randomUUID().toString()));
         List<Operation> steps = new ArrayList<>();
-        EntryPath sibling = addPath(steps, bucket, new ObjectKey(names, false));
-        steps.add(Change.create(mount, sibling, FILE).creatingParents(DIRECTORY));
+        Change sibling = creation(steps, bucket, new ObjectKey(names, false));
+        steps.add(sibling);
         try {
-            dryRun(steps, sibling);
+            dryRun(steps, sibling.path());
         } catch (NamespaceException e) {
-            // A full quota must not prevent the replacement of an object, or an abort.
-            if (e.reason() != Reason.QUOTA_EXCEEDED) {
+            if (needsParents(e, sibling.parents() == null)) {
+                requireWritable(bucket, key);
+            } else if (e.reason() != Reason.QUOTA_EXCEEDED) { // A full quota must not prevent a replacement or an abort.
                 throw translatePut(e, bucket, key);
             }
         }
@@ -208,17 +211,28 @@ final class Objects {
     }
 
     /** Returns null if the path has no entry. */
-    private StoredObject stat(EntryPath path, long version) {
+    StoredObject stat(EntryPath path, long version) {
         try {
             Stat stat = namespace.stat(mount, path, Set.of(Stat.Part.XATTRS, Stat.Part.CONTENT), version);
             return StoredObject.of(stat.entry().attributes(), stat.xattrs(),
-                    stat.content() == null ? null : stat.content().content(), stat.version());
+                    stat.content(), stat.version());
         } catch (NamespaceException e) {
             if (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.NOT_A_DIRECTORY) {
                 return null;
             }
             throw e;
         }
+    }
+
+    /** Opens a range of an object, and fetches its first bytes. It usually needs no further call. */
+    InputStream read(StoredObject object, long from, long to) throws IOException {
+        long inode = object.attributes().inode();
+        if (from == to) {
+            return InputStream.nullInputStream();
+        }
+        return object.content() == null
+                ? contents.read(inode, from, to, object.version())
+                : contents.read(inode, from, to, object.content());
     }
 
     /** Returns the objects of items that were listed at {@code version}, in their order. */
@@ -235,7 +249,7 @@ final class Objects {
                 objects.add(target != null
                         ? target
                         : StoredObject.of(item.entry().attributes(), item.xattrs(),
-                                page == null ? null : page.content(), version));
+                                page, version));
             }
         }
         return objects;
@@ -266,6 +280,10 @@ final class Objects {
         }
         ContentPage a = namespace.contents().read(mount, first.inode(), 0, 0, Content.MAX_EXTENTS, firstVersion);
         ContentPage b = namespace.contents().read(mount, first.inode(), 0, 0, Content.MAX_EXTENTS, secondVersion);
+        if (hasSameMtime && a.content().kind() != b.content().kind() && !a.content().checksum().isEmpty()
+                && a.content().checksum().equals(b.content().checksum())) {
+            return true; // The bytes have only moved to blobs.
+        }
         boolean identifiesBytes = a.content().kind() == Content.Kind.EXTENTS
                 || a.content().kind() == Content.Kind.INLINE;
         return a.next() == 0 && a.content().equals(b.content()) && (identifiesBytes || hasSameMtime);
@@ -284,14 +302,25 @@ final class Objects {
         if (name.isFolder() && data.content().size() > 0) {
             throw S3Error.INVALID_ARGUMENT.because("a key that ends in a slash is a folder and cannot have bytes");
         }
+        Map<String, String> xattrs = new TreeMap<>(described);
+        if (!name.isFolder()) {
+            xattrs.putAll(data.xattrs());
+        }
+        return publish(bucket, key, data, xattrs, conditions, first);
+    }
+
+    private Attributes publish(String bucket, String key, ObjectData data, Map<String, String> described,
+            Preconditions conditions, List<Operation> first) {
+        ObjectKey name = ObjectKey.of(key);
+        boolean expectsParents = confined == null;
         try {
             MutationResult last = transact(bucket, name, conditions, (steps, overwrite) -> {
                 steps.addAll(first);
-                EntryPath path = addPath(steps, bucket, name);
+                Change creation = creation(steps, bucket, name);
                 if (name.isFolder()) {
-                    steps.add(Change.create(mount, path, DIRECTORY).creatingParents(DIRECTORY).allowingFailure());
+                    steps.add(creation.allowingFailure());
                 } else {
-                    overwrite.addCreation(steps, Change.create(mount, path, FILE).creatingParents(DIRECTORY));
+                    overwrite.addCreation(steps, creation);
                     long file = Mutation.resultOf(steps.size() - 1);
                     steps.addAll(MountContents.replace(mount, file, data.content()));
                     addXattrs(steps, file, described);
@@ -311,22 +340,40 @@ final class Objects {
         } catch (NamespaceException e) {
             Map<String, String> renamed = StoredObject.withUserNames(described);
             if (e.reason() == Reason.OPERATION_NOT_PERMITTED && !renamed.equals(described)) {
-                return put(bucket, key, data, renamed, conditions, first);
+                return publish(bucket, key, data, renamed, conditions, first);
+            } else if (needsParents(e, expectsParents)) {
+                return publish(bucket, key, data, described, conditions, first);
             }
             throw translatePut(e, bucket, key);
         }
     }
 
-    /** Returns the path of a new object. Creating its parents cannot create the bucket: a step looks that up, or the user may not write the root. */
-    private EntryPath addPath(List<Operation> steps, String bucket, ObjectKey name) {
-        if (isConfined()) {
-            return EntryPath.of(name.path(bucketName(bucket))).with(EntryPath.Symlinks.NONE);
+    /**
+     * Returns the step that creates an object. Creating its parents cannot create the bucket: a step looks that up, or the user may not write the root.
+     * Finding out which applies takes a call, so a user's first attempt creates no parents.
+     */
+    private Change creation(List<Operation> steps, String bucket, ObjectKey name) {
+        NewInode inode = name.isFolder() ? DIRECTORY : FILE;
+        if (confined == null || confined) {
+            Change create = Change.create(mount, name.path(bucket), inode);
+            return confined == null ? create : create.creatingParents(DIRECTORY);
         }
         steps.add(new Query.Lookup(mount, Namespace.ROOT_INODE, bucketName(bucket)));
-        return EntryPath.below(Mutation.resultOf(steps.size() - 1), name.relativePath()).with(EntryPath.Symlinks.NONE);
+        return Change.create(mount,
+                EntryPath.below(Mutation.resultOf(steps.size() - 1), name.relativePath()).with(EntryPath.Symlinks.NONE),
+                inode).creatingParents(DIRECTORY);
     }
 
-    private S3Exception translatePut(NamespaceException e, String bucket, String key) {
+    /** Returns whether a first attempt of {@link #creation} lacked a parent, and prepares the second. */
+    private boolean needsParents(NamespaceException e, boolean wasFirstAttempt) {
+        if (!wasFirstAttempt || e.reason() != Reason.NOT_FOUND) {
+            return false;
+        }
+        var _ = isConfined();
+        return true;
+    }
+
+    S3Exception translatePut(NamespaceException e, String bucket, String key) {
         return switch (e.reason()) {
             case NOT_FOUND, NOT_A_DIRECTORY -> {
                 if (e.reason() == Reason.NOT_FOUND || !isConfined()) {
@@ -343,52 +390,6 @@ final class Objects {
     void addXattrs(List<Operation> steps, long inode, Map<String, String> xattrs) {
         xattrs.forEach((name, value) -> steps.add(new Mutation.SetXattr(mount, inode, XattrName.ofEscaped(name),
                 value.getBytes(StandardCharsets.UTF_8), XattrMode.ANY)));
-    }
-
-    /** Removes an object, if there is one, and the implied directories that it leaves empty. */
-    void delete(String bucket, String key, Preconditions conditions) {
-        ObjectKey name = ObjectKey.of(key);
-        try {
-            List<XattrName> metadata = name.isFolder() ? metadataOfFolder(path(bucket, key)) : List.of();
-            transact(bucket, name, conditions, (steps, _) -> {
-                List<FileName> names = name.names();
-                for (int length = names.size(); length > 0; length--) {
-                    EntryPath path = EntryPath
-                            .of(new ObjectKey(names.subList(0, length), false).path(bucketName(bucket)))
-                            .with(EntryPath.Symlinks.NONE);
-                    if (length < names.size()) {
-                        steps.add(Change.removeDir(mount, path).ifImplied(DIRECTORY).allowingFailure());
-                    } else if (name.isFolder()) {
-                        // A recursive delete sends the key of each empty directory. It may remove a marker with its metadata, but no protection.
-                        metadata.forEach(xattr -> steps
-                                .add(Change.of(new Mutation.RemoveXattr(mount, 0, xattr)).at(path).allowingFailure()));
-                        steps.add(Change.removeDir(mount, path).ifImplied(DIRECTORY));
-                    } else {
-                        steps.add(Change.unlink(mount, path));
-                    }
-                }
-            });
-        } catch (NamespaceException e) {
-            // The directory is not implied, or a server before release 0.6.0 cannot check that.
-            if (name.isFolder() && (e.reason() == Reason.CONDITION_FAILED || e.reason() == Reason.INVALID_ARGUMENT)) {
-                return;
-            }
-            switch (e.reason()) {
-                // A folder with objects stays. S3 would remove its marker object, and there is none.
-                case NOT_FOUND, NOT_A_DIRECTORY, IS_A_DIRECTORY, NOT_EMPTY -> {
-                    requireBucket(bucket, 0);
-                    if (e.reason() == Reason.NOT_FOUND && isConfined()) {
-                        requireWritable(bucket, key); // The object may exist, and be hidden from the user.
-                    }
-                }
-                default -> throw translate(e, S3Error.INTERNAL_ERROR);
-            }
-        }
-    }
-
-    private List<XattrName> metadataOfFolder(EntryPath path) {
-        StoredObject folder = stat(path, 0);
-        return folder == null ? List.of() : folder.described().keySet().stream().map(XattrName::ofEscaped).toList();
     }
 
     /** Returns whether an empty directory is implied, without removing it. */
@@ -410,28 +411,11 @@ final class Objects {
      * Runs a transaction under conditions. They are evaluated on a read of the object, and the transaction requires that the key still has the inode and
      * version of that read, or still has no entry. Returns the result of the last step.
      */
-    private MutationResult transact(String bucket, ObjectKey key, Preconditions conditions,
+    MutationResult transact(String bucket, ObjectKey key, Preconditions conditions,
             BiConsumer<List<Operation>, FileOverwrite> change) {
-        EntryPath path = EntryPath.of(key.path(bucketName(bucket))).with(EntryPath.Symlinks.NONE);
+        EntryPath path = key.path(bucket);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            List<Operation> steps = new ArrayList<>();
-            if (!conditions.equals(Preconditions.NONE)) {
-                StoredObject found = stat(path, 0);
-                if (found == null) {
-                    requireBucket(bucket, 0);
-                }
-                StoredObject target = found != null && found.attributes().type() == FileType.SYMLINK
-                        ? target(path, found.version())
-                        : null;
-                StoredObject served = target != null ? target : found;
-                conditions.check(served != null && served.attributes().isDirectory() == key.isFolder() ? served : null,
-                        S3Error.PRECONDITION_FAILED);
-                if (target != null) {
-                    requirements(target).forEach(condition -> steps
-                            .add(new Query.Require(mount, condition.of(path.with(EntryPath.Symlinks.ALL)))));
-                }
-                requirements(found).forEach(condition -> steps.add(new Query.Require(mount, condition.of(path))));
-            }
+            List<Operation> steps = evaluate(bucket, key, conditions);
             FileOverwrite overwrite = new FileOverwrite(namespace, mount, path);
             try {
                 return overwrite.commit(all -> {
@@ -444,7 +428,36 @@ final class Objects {
                 }
             }
         }
-        throw S3Error.CONDITIONAL_REQUEST_CONFLICT.because("the object keeps changing; retry the request");
+        throw keepsChanging();
+    }
+
+    static S3Exception keepsChanging() {
+        return S3Error.CONDITIONAL_REQUEST_CONFLICT.because("the object keeps changing; retry the request");
+    }
+
+    /** Evaluates conditions on a read of an object, and returns the steps that require it to be unchanged. */
+    List<Operation> evaluate(String bucket, ObjectKey key, Preconditions conditions) {
+        List<Operation> steps = new ArrayList<>();
+        if (conditions.equals(Preconditions.NONE)) {
+            return steps;
+        }
+        EntryPath path = key.path(bucket);
+        StoredObject found = stat(path, 0);
+        if (found == null) {
+            requireBucket(bucket, 0);
+        }
+        StoredObject target = found != null && found.attributes().type() == FileType.SYMLINK
+                ? target(path, found.version())
+                : null;
+        StoredObject served = target != null ? target : found;
+        conditions.check(served != null && served.attributes().isDirectory() == key.isFolder() ? served : null,
+                S3Error.PRECONDITION_FAILED);
+        if (target != null) {
+            requirements(target).forEach(
+                    condition -> steps.add(new Query.Require(mount, condition.of(path.with(EntryPath.Symlinks.ALL)))));
+        }
+        requirements(found).forEach(condition -> steps.add(new Query.Require(mount, condition.of(path))));
+        return steps;
     }
 
     private static List<Condition> requirements(StoredObject found) {
@@ -465,6 +478,7 @@ final class Objects {
             case NOT_AUTHENTICATED -> S3Error.INVALID_ACCESS_KEY_ID.because(e.getMessage());
             case NOT_PERMITTED, PERMISSION_DENIED, OPERATION_NOT_PERMITTED, MOUNT_NOT_FOUND, READ_ONLY, MOUNT_RETIRED ->
                 S3Error.ACCESS_DENIED.because(e.getMessage());
+            case WATCH_EXPIRED -> S3Error.CURSOR_EXPIRED.because(e.getMessage());
             case UNSUPPORTED -> S3Error.NOT_IMPLEMENTED.because(e.getMessage());
             case NAME_TOO_LONG, PATH_TOO_LONG -> S3Error.KEY_TOO_LONG.because(e.getMessage());
             case INVALID_NAME, TOO_LARGE -> S3Error.INVALID_ARGUMENT.because(e.getMessage());

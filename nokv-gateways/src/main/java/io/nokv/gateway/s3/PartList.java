@@ -4,7 +4,8 @@ import io.nokv.content.Composition;
 import io.nokv.fsmeta.api.Content;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.DigestInputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,21 +13,22 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The parts that a CompleteMultipartUpload names, validated against the stored ones. */
 final class PartList {
     private static final long MIN_PART_BYTES = 5 << 20;
 
     private final Objects objects;
-    private final long version;
+    private final Uploads.Open upload;
     private final List<XmlElement> elements;
     private final String etag;
     private final List<Uploads.Part> parts = new ArrayList<>();
 
     /** @throws S3Exception MALFORMED_XML, INVALID_PART, INVALID_PART_ORDER or ENTITY_TOO_SMALL */
-    PartList(Objects objects, long version, Map<Integer, Uploads.Part> stored, XmlElement body) {
+    PartList(Objects objects, Uploads.Open upload, Map<Integer, Uploads.Part> stored, XmlElement body) {
         this.objects = objects;
-        this.version = version;
+        this.upload = upload;
         this.elements = body.children();
         this.etag = etagOf(body);
         body.requireChildren("Part"::equals);
@@ -91,37 +93,60 @@ final class PartList {
         if (expectedSize != null && !expectedSize.equals(Long.toString(size))) {
             throw S3Error.INVALID_REQUEST.because("the parts have " + size + " bytes, not " + expectedSize);
         }
+        ObjectChecksum checksum = null;
         for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
-            if (request.header(algorithm.header()) != null
+            String expected = request.header(algorithm.header());
+            if (algorithm == upload.algorithm() || expected != null
                     || elements.stream().anyMatch(element -> element.textOf(algorithm.element()) != null)) {
-                verify(algorithm, request);
-            }
-        }
-        return ObjectData.of(size, joined.extents(), etag);
-    }
-
-    /** Reads the parts. The checksum of the object may cover its bytes, or the checksums of its parts. */
-    private void verify(ChecksumAlgorithm algorithm, Request request) throws IOException {
-        MessageDigest whole = algorithm.newDigest();
-        MessageDigest composite = algorithm.newDigest();
-        for (int i = 0; i < parts.size(); i++) {
-            try (InputStream bytes = new DigestInputStream(
-                    objects.contents.read(parts.get(i).attributes().inode(), 0, Long.MAX_VALUE, version), whole)) {
-                byte[] checksum = ObjectData.digest(bytes, algorithm.newDigest()).digest();
-                composite.update(checksum);
-                String expected = elements.get(i).textOf(algorithm.element());
-                if (expected != null && !expected.strip().equals(base64(checksum))) {
-                    throw S3Error.INVALID_PART.because("part " + parts.get(i).number() + " has the checksum "
-                            + base64(checksum) + ", not " + expected);
+                ObjectChecksum verified = verify(algorithm, expected);
+                if (upload.algorithm() == null ? expected != null : algorithm == upload.algorithm()) {
+                    checksum = verified;
                 }
             }
         }
-        String expected = request.header(algorithm.header());
+        return ObjectData.of(joined, etag, checksum,
+                PartSizes.format(parts.stream().map(part -> part.content().size()).toList()));
+    }
+
+    /** Returns the checksum of the object, which covers its bytes or the checksums of its parts. It reads only the parts that have no such checksum. */
+    private ObjectChecksum verify(ChecksumAlgorithm algorithm, @Nullable String expected) throws IOException {
+        MessageDigest composite = algorithm.newDigest();
+        byte[] crc = algorithm.newDigest().digest();
+        for (int i = 0; i < parts.size(); i++) {
+            Uploads.Part part = parts.get(i);
+            ObjectChecksum stored = part.checksum();
+            byte[] checksum = stored != null && stored.algorithm() == algorithm
+                    ? Base64.getDecoder().decode(stored.value())
+                    : read(List.of(part), algorithm);
+            String given = elements.get(i).textOf(algorithm.element());
+            if (given != null && !given.strip().equals(base64(checksum))) {
+                throw S3Error.INVALID_PART
+                        .because("part " + part.number() + " has the checksum " + base64(checksum) + ", not " + given);
+            }
+            composite.update(checksum);
+            crc = algorithm.isCrc() ? algorithm.concatenate(crc, checksum, part.content().size()) : crc;
+        }
         String ofParts = base64(composite.digest());
-        if (expected != null
-                && !List.of(base64(whole.digest()), ofParts, ofParts + "-" + parts.size()).contains(expected)) {
+        String withCount = ofParts + "-" + parts.size();
+        if (expected == null ? !upload.hasFullChecksum() : expected.equals(ofParts) || expected.equals(withCount)) {
+            return new ObjectChecksum(algorithm, withCount);
+        }
+        ObjectChecksum whole = ObjectChecksum.of(algorithm, algorithm.isCrc() ? crc : read(parts, algorithm));
+        if (expected != null && !expected.equals(whole.value())) {
             throw S3Error.BAD_DIGEST.because("the object does not have the checksum " + expected);
         }
+        return whole;
+    }
+
+    private byte[] read(List<Uploads.Part> some, ChecksumAlgorithm algorithm) throws IOException {
+        MessageDigest digest = algorithm.newDigest();
+        for (Uploads.Part part : some) {
+            try (InputStream bytes = objects.contents.read(part.attributes().inode(), 0, Long.MAX_VALUE,
+                    upload.version())) {
+                bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            }
+        }
+        return digest.digest();
     }
 
     private static String base64(byte[] bytes) {

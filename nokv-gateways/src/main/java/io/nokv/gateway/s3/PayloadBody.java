@@ -6,17 +6,25 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The bytes of an object as they are uploaded. When they end, their length and every checksum that came with them are checked. One thread. */
 final class PayloadBody extends FilterInputStream {
     /** @param expected is known when the body has ended */
-    private record Check(MessageDigest digest, Supplier<String> expected, S3Error error) {}
+    private record Check(ChecksumAlgorithm algorithm, Supplier<String> expected, S3Error error) {}
 
     private final List<Check> checks = new ArrayList<>();
+    /** Each digest is computed once, however many checks and callers need it. */
+    private final Map<ChecksumAlgorithm, MessageDigest> digests = new EnumMap<>(ChecksumAlgorithm.class);
+    private final Map<ChecksumAlgorithm, byte[]> results = new EnumMap<>(ChecksumAlgorithm.class);
+    /** The algorithm of the checksum that is stored with the object; null for none. */
+    private ChecksumAlgorithm stored;
     private final long expectedLength;
     private long length;
     private boolean ended;
@@ -37,10 +45,10 @@ final class PayloadBody extends FilterInputStream {
         PayloadBody body = new PayloadBody(chunked ? chunks : request.body(), length == null ? -1 : parse(length));
         String md5 = request.header("content-md5");
         if (md5 != null) {
-            body.checks.add(new Check(SignatureV4.digest("MD5"), () -> md5, S3Error.BAD_DIGEST));
+            body.checks.add(new Check(ChecksumAlgorithm.MD5, () -> md5, S3Error.BAD_DIGEST));
         }
         if (sha256 != null && !chunked && !sha256.equals(SignatureV4.UNSIGNED)) {
-            body.checks.add(new Check(SignatureV4.digest("SHA-256"), () -> base64(sha256), S3Error.WRONG_SHA256));
+            body.checks.add(new Check(ChecksumAlgorithm.SHA256, () -> base64(sha256), S3Error.WRONG_SHA256));
         }
         // The checksum headers of CompleteMultipartUpload describe the object, not the body.
         if (!request.method().equals("POST") || !request.has("uploadId")) {
@@ -58,7 +66,43 @@ final class PayloadBody extends FilterInputStream {
                 body.check(name.strip(), () -> chunks.trailers().get(name.strip()));
             }
         }
+        body.checks.forEach(check -> body.compute(check.algorithm));
         return body;
+    }
+
+    /** Wraps the source of a copy, which has nothing to check. */
+    static PayloadBody of(InputStream source) {
+        return new PayloadBody(source, -1);
+    }
+
+    /** Adds a digest. Call it before the first read. */
+    void compute(ChecksumAlgorithm algorithm) {
+        digests.computeIfAbsent(algorithm, ChecksumAlgorithm::newDigest);
+    }
+
+    /** Selects the algorithm of {@link #checksum}, unless it is null. Call it before the first read. */
+    PayloadBody storing(@Nullable ChecksumAlgorithm algorithm) {
+        if (algorithm != null) {
+            stored = algorithm;
+            compute(algorithm);
+        }
+        return this;
+    }
+
+    /** Returns a digest after the body has ended. */
+    byte[] digest(ChecksumAlgorithm algorithm) {
+        return results.get(algorithm);
+    }
+
+    /** Returns the checksum to store after the body has ended, or null if the request has none. */
+    @Nullable
+    ObjectChecksum checksum() {
+        return stored == null ? null : ObjectChecksum.of(stored, digest(stored));
+    }
+
+    /** Returns the number of bytes that have been read. */
+    long length() {
+        return length;
     }
 
     private static long parse(String length) {
@@ -82,7 +126,8 @@ final class PayloadBody extends FilterInputStream {
         if (algorithm == null) {
             throw S3Error.NOT_IMPLEMENTED.because("the trailer " + name + " is not implemented");
         }
-        checks.add(new Check(algorithm.newDigest(), expected, S3Error.BAD_DIGEST));
+        stored = algorithm;
+        checks.add(new Check(algorithm, expected, S3Error.BAD_DIGEST));
     }
 
     @Override
@@ -95,7 +140,7 @@ final class PayloadBody extends FilterInputStream {
     public int read(byte[] into, int offset, int most) throws IOException {
         int count = ended ? -1 : in.read(into, offset, most);
         if (count >= 0) {
-            checks.forEach(check -> check.digest.update(into, offset, count));
+            digests.values().forEach(digest -> digest.update(into, offset, count));
             length += count;
         } else if (!ended) {
             ended = true;
@@ -108,8 +153,9 @@ final class PayloadBody extends FilterInputStream {
         if (expectedLength >= 0 && length != expectedLength) {
             throw S3Error.INCOMPLETE_BODY.because("the body has " + length + " bytes, not " + expectedLength);
         }
+        digests.forEach((algorithm, digest) -> results.put(algorithm, digest.digest()));
         for (Check check : checks) {
-            String result = Base64.getEncoder().encodeToString(check.digest.digest());
+            String result = Base64.getEncoder().encodeToString(digest(check.algorithm));
             String expected = check.expected.get();
             if (!result.equals(expected)) {
                 throw check.error.because("the body has the checksum " + result + ", not " + expected);

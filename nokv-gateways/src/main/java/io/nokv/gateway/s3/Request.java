@@ -45,6 +45,9 @@ record Request(String method, String path, SortedMap<String, String> query, Sort
      * @throws S3Exception INVALID_ARGUMENT if a header and a parameter contradict each other
      */
     Request withHeadersFromQuery() {
+        if (query.isEmpty()) {
+            return this;
+        }
         SortedMap<String, String> rest = new TreeMap<>();
         SortedMap<String, String> all = new TreeMap<>(headers);
         query.forEach((parameter, text) -> {

@@ -12,7 +12,7 @@ enum S3Call {
     LIST_BUCKETS("prefix max-buckets continuation-token", ""),
     CREATE_BUCKET("", Groups.BODY + "x-amz-acl x-amz-object-ownership x-amz-bucket-object-lock-enabled"),
     DELETE_BUCKET("", ""), HEAD_BUCKET("", ""), GET_BUCKET_LOCATION("location", ""),
-    GET_BUCKET_VERSIONING("versioning", ""), GET_EVENTS("events prefix", ""),
+    GET_BUCKET_VERSIONING("versioning", ""), GET_EVENTS("events prefix cursor", ""),
     LIST_OBJECTS("prefix delimiter max-keys encoding-type versionId marker", "x-amz-optional-object-attributes"),
     LIST_OBJECTS_V2("prefix delimiter max-keys encoding-type versionId list-type start-after continuation-token "
             + "fetch-owner", "x-amz-optional-object-attributes"),
@@ -20,11 +20,15 @@ enum S3Call {
             "x-amz-optional-object-attributes"),
     LIST_MULTIPART_UPLOADS("uploads prefix delimiter max-uploads encoding-type key-marker upload-id-marker", ""),
     DELETE_OBJECTS("delete", Groups.BODY),
-    /** Also HeadObject. No checksum is stored, and S3 returns none for such an object either. */
+    /** Also HeadObject. */
     GET_OBJECT("versionId partNumber response-cache-control response-content-disposition response-content-encoding "
             + "response-content-language response-content-type response-expires",
             Groups.CONDITIONS + "if-modified-since if-range range x-amz-checksum-mode"),
-    GET_OBJECT_TAGGING("tagging versionId", ""), PUT_OBJECT("", Groups.BODY + Groups.NEW_OBJECT + Groups.CONDITIONS),
+    GET_OBJECT_TAGGING("tagging versionId", ""), PUT_OBJECT_TAGGING("tagging versionId", Groups.BODY),
+    DELETE_OBJECT_TAGGING("tagging versionId", ""),
+    RENAME_OBJECT("renameObject",
+            Groups.CONDITIONS + Groups.SOURCE.replace("copy", "rename") + "if-modified-since x-amz-client-token"),
+    PUT_OBJECT("", Groups.BODY + Groups.NEW_OBJECT + Groups.CONDITIONS),
     COPY_OBJECT("", Groups.SOURCE + Groups.NEW_OBJECT + Groups.CONDITIONS
             + "x-amz-metadata-directive x-amz-tagging-directive x-amz-checksum-algorithm"),
     DELETE_OBJECT("versionId", Groups.CONDITIONS + "x-amz-if-match-size x-amz-if-match-last-modified-time"),
@@ -39,7 +43,7 @@ enum S3Call {
     private static final class Groups {
         static final String ANY_METADATA = "x-amz-meta-*";
         static final String BODY = "x-amz-trailer x-amz-decoded-content-length ";
-        static final String NEW_OBJECT = ANY_METADATA + " x-amz-acl x-amz-storage-class ";
+        static final String NEW_OBJECT = ANY_METADATA + " x-amz-acl x-amz-storage-class x-amz-tagging ";
         static final String CONDITIONS = "if-match if-none-match if-unmodified-since ";
         static final String SOURCE = "x-amz-copy-source x-amz-copy-source-if-match x-amz-copy-source-if-none-match "
                 + "x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since ";
@@ -175,8 +179,16 @@ enum S3Call {
         return switch (request.method()) {
             case "HEAD" -> GET_OBJECT;
             case "GET" -> isUpload ? LIST_PARTS : request.has("tagging") ? GET_OBJECT_TAGGING : GET_OBJECT;
-            case "PUT" -> isUpload ? (isCopy ? UPLOAD_PART_COPY : UPLOAD_PART) : (isCopy ? COPY_OBJECT : PUT_OBJECT);
-            case "DELETE" -> isUpload ? ABORT_MULTIPART_UPLOAD : DELETE_OBJECT;
+            case "PUT" -> {
+                if (request.has("tagging")) {
+                    yield PUT_OBJECT_TAGGING;
+                } else if (request.has("renameObject")) {
+                    yield RENAME_OBJECT;
+                }
+                yield isUpload ? (isCopy ? UPLOAD_PART_COPY : UPLOAD_PART) : (isCopy ? COPY_OBJECT : PUT_OBJECT);
+            }
+            case "DELETE" ->
+                isUpload ? ABORT_MULTIPART_UPLOAD : request.has("tagging") ? DELETE_OBJECT_TAGGING : DELETE_OBJECT;
             case "POST" -> {
                 if (!isUpload && !request.has("uploads")) {
                     throw S3Error.NOT_IMPLEMENTED

@@ -1,10 +1,13 @@
 package io.nokv.gateway.s3;
 
-/** The errors of S3's REST API that the gateway answers with. {@link #PATH_CONFLICT} and {@link #SNAPSHOT_RETIRED} are its own. {@link #NOT_IMPLEMENTED} is S3's response to a feature that a server lacks; ignoring such a header or element could lose data. */
+/** The errors of S3's REST API that the gateway answers with. {@link #CURSOR_EXPIRED}, {@link #INSUFFICIENT_STORAGE}, {@link #PATH_CONFLICT} and {@link #SNAPSHOT_RETIRED} are its own. {@link #NOT_IMPLEMENTED} is S3's response to a feature that a server lacks; ignoring such a header or element could lose data. */
 enum S3Error {
     ACCESS_DENIED("AccessDenied", 403), BAD_DIGEST("BadDigest", 400),
     BUCKET_ALREADY_OWNED_BY_YOU("BucketAlreadyOwnedByYou", 409), BUCKET_NOT_EMPTY("BucketNotEmpty", 409),
     CONDITIONAL_REQUEST_CONFLICT("ConditionalRequestConflict", 409),
+    CURSOR_EXPIRED("CursorExpired", 410), IDEMPOTENCY_PARAMETER_MISMATCH("IdempotencyParameterMismatch", 400),
+    INSUFFICIENT_STORAGE("InsufficientStorage", 507), INVALID_TAG("InvalidTag", 400),
+    INVALID_PART_NUMBER("InvalidPartNumber", 416),
     ENTITY_TOO_SMALL("EntityTooSmall", 400), INCOMPLETE_BODY("IncompleteBody", 400),
     INTERNAL_ERROR("InternalError", 500), INVALID_ACCESS_KEY_ID("InvalidAccessKeyId", 403),
     INVALID_ARGUMENT("InvalidArgument", 400), INVALID_BUCKET_NAME("InvalidBucketName", 400),

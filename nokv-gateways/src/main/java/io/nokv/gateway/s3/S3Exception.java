@@ -7,7 +7,7 @@ final class S3Exception extends RuntimeException {
     private final S3Error error;
 
     S3Exception(S3Error error, String message) {
-        super(message);
+        super(message, null, true, error == S3Error.INTERNAL_ERROR);
         this.error = error;
     }
 

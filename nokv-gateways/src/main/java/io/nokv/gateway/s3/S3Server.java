@@ -8,6 +8,7 @@ import io.nokv.base.login.FailedLogins;
 import io.nokv.content.MissingBytesException;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3RequestException;
+import io.nokv.content.store.StoreFullException;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,6 +43,9 @@ public final class S3Server implements AutoCloseable {
     /** Null if requests need no signature. */
     private final SignatureV4 signatures;
     private final FailedLogins failedLogins = new FailedLogins("S3", System::nanoTime);
+    private final LongAdder inFlight = new LongAdder();
+    private final LongAdder receivedBytes = new LongAdder();
+    private final LongAdder sentBytes = new LongAdder();
     private final HttpServer server;
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -48,6 +53,11 @@ public final class S3Server implements AutoCloseable {
         this.gateway = gateway;
         this.options = options;
         signatures = options.keys() == null ? null : new SignatureV4(options.keys(), Clock.systemUTC());
+        options.metrics().gauge("s3_requests_in_flight", "S3 requests in flight, including streams of events.",
+                inFlight::sum);
+        options.metrics().counter("s3_received_bytes", "Bytes in the bodies of successful S3 requests.",
+                receivedBytes::sum);
+        options.metrics().counter("s3_sent_bytes", "Bytes of objects sent to S3 clients.", sentBytes::sum);
         // Otherwise Nagle's algorithm delays the end of each response by 40 ms.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         if (options.tls() == null) {
@@ -117,7 +127,11 @@ public final class S3Server implements AutoCloseable {
     // ---- requests -----------------------------------------------------------------------------------------------
 
     private void handle(HttpExchange exchange) throws IOException {
-        Answer answer = new Answer(exchange);
+        long start = System.nanoTime();
+        Answer answer = new Answer(exchange, sentBytes);
+        String operation = "UNKNOWN";
+        boolean isAborted = false;
+        inFlight.increment();
         try (exchange) {
             Request request;
             SignatureV4.Chain chain;
@@ -133,7 +147,11 @@ public final class S3Server implements AutoCloseable {
             }
             try {
                 Request whole = request.withHeadersFromQuery();
-                answer(objectsOf(chain), S3Call.of(whole), answer, whole, PayloadBody.of(whole, chain));
+                S3Call call = S3Call.of(whole);
+                operation = call == S3Call.GET_OBJECT && whole.method().equals("HEAD") ? "HEAD_OBJECT" : call.name();
+                PayloadBody body = PayloadBody.of(whole, chain);
+                answer(objectsOf(chain), call, answer, whole, body);
+                receivedBytes.add(body.length());
             } catch (IOException | RuntimeException e) {
                 if (exchange.getResponseCode() >= 0) {
                     logStoreFailure(request, e);
@@ -147,6 +165,12 @@ public final class S3Server implements AutoCloseable {
                 }
                 answer.refuse(error);
             }
+        } catch (IOException | RuntimeException e) {
+            isAborted = true;
+            throw e;
+        } finally {
+            inFlight.decrement();
+            options.metrics().request(operation, isAborted ? "Aborted" : answer.outcome(), System.nanoTime() - start);
         }
     }
 
@@ -200,6 +224,8 @@ public final class S3Server implements AutoCloseable {
                 case CHANGED -> "the object has changed at its location";
                 case FORBIDDEN -> "the mount does not allow the location of the object";
             } + "; the gateway's log has the details");
+            case StoreFullException _ -> S3Error.INSUFFICIENT_STORAGE
+                    .because("the blob store is full; an administrator can " + StoreFullException.REMEDY);
             case S3RequestException e when e.isTemporary() ->
                 S3Error.SLOW_DOWN.because("the blob store is unavailable; the gateway's log has the details");
             default -> S3Error.INTERNAL_ERROR.because("the request has failed; the gateway's log has the details");
@@ -212,7 +238,8 @@ public final class S3Server implements AutoCloseable {
     }
 
     private static void logStoreFailure(Request request, Exception failure) {
-        if (failure instanceof MissingBytesException || (failure instanceof S3RequestException e && e.isTemporary())) {
+        if (failure instanceof MissingBytesException || failure instanceof StoreFullException
+                || (failure instanceof S3RequestException e && e.isTemporary())) {
             LOG.log(Level.WARNING, Uris.encode(request.path(), true) + ": " + failure.getMessage());
         }
     }
@@ -225,7 +252,7 @@ public final class S3Server implements AutoCloseable {
         Uploads uploads = new Uploads(gateway, objects);
         BucketCalls bucketCalls = new BucketCalls(objects);
         ObjectCalls objectCalls = new ObjectCalls(objects, uploads, options.copySourcePlusIsSpace());
-        if (!call.hasBody()) {
+        if (!call.hasBody() && body.read() >= 0) {
             body.transferTo(OutputStream.nullOutputStream()); // Verifies the checksums.
         }
         switch (call) {
@@ -239,16 +266,29 @@ public final class S3Server implements AutoCloseable {
             case GET_BUCKET_LOCATION -> answer.xml(bucketCalls.emptyConfiguration(request, "LocationConstraint"));
             case GET_BUCKET_VERSIONING ->
                 answer.xml(bucketCalls.emptyConfiguration(request, "VersioningConfiguration"));
-            case GET_EVENTS -> bucketCalls.streamEvents(answer, request);
+            case GET_EVENTS -> new Events(objects, request).stream(answer);
             case LIST_OBJECTS, LIST_OBJECTS_V2 -> answer.xml(new Listing(objects, request).answer());
             case LIST_OBJECT_VERSIONS -> answer.xml(Versions.list(objects, request));
-            case DELETE_OBJECTS -> answer.xml(bucketCalls.deleteObjects(request, body));
+            case DELETE_OBJECTS ->
+                answer.xml(new Deletions(objects, request.bucket()).deleteAll(XmlElement.parse(body)));
             case GET_OBJECT -> Download.answer(answer, request, objects);
-            case GET_OBJECT_TAGGING -> answer.xml(objectCalls.tags(request));
+            case GET_OBJECT_TAGGING -> answer.xml(Tags.get(objects, request));
+            case PUT_OBJECT_TAGGING -> {
+                Tags.replace(objects, request, Tags.of(XmlElement.parse(body)));
+                answer.empty(200);
+            }
+            case DELETE_OBJECT_TAGGING -> {
+                Tags.replace(objects, request, Map.of());
+                answer.empty(204);
+            }
+            case RENAME_OBJECT -> {
+                new Rename(objects, request).run();
+                answer.empty(200);
+            }
             case PUT_OBJECT -> objectCalls.put(answer, request, body);
             case COPY_OBJECT -> objectCalls.copy(answer, request);
             case DELETE_OBJECT -> objectCalls.delete(answer, request);
-            case CREATE_MULTIPART_UPLOAD -> answer.xml(objectCalls.beginUpload(request));
+            case CREATE_MULTIPART_UPLOAD -> answer.xml(objectCalls.beginUpload(answer, request));
             case UPLOAD_PART -> objectCalls.putPart(answer, request, body);
             case UPLOAD_PART_COPY -> objectCalls.copyPart(answer, request);
             case LIST_MULTIPART_UPLOADS -> answer.xml(new UploadListing(gateway, objects, request).answer());

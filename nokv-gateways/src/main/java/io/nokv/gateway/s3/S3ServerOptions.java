@@ -1,5 +1,6 @@
 package io.nokv.gateway.s3;
 
+import io.nokv.gateway.GatewayMetrics;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLContext;
@@ -15,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param copySourcePlusIsSpace whether a plus sign in {@code x-amz-copy-source} stands for a space
  */
 public record S3ServerOptions(InetSocketAddress address, @Nullable SSLContext tls, @Nullable AccessKeys keys,
-        boolean rejectsBrowsers, boolean copySourcePlusIsSpace) {
+        boolean rejectsBrowsers, boolean copySourcePlusIsSpace, GatewayMetrics metrics) {
+    public S3ServerOptions(InetSocketAddress address, @Nullable SSLContext tls, @Nullable AccessKeys keys,
+            boolean rejectsBrowsers, boolean copySourcePlusIsSpace) {
+        this(address, tls, keys, rejectsBrowsers, copySourcePlusIsSpace, GatewayMetrics.NONE);
+    }
+
     public S3ServerOptions(InetSocketAddress address, @Nullable SSLContext tls, @Nullable AccessKeys keys,
             boolean rejectsBrowsers) {
         this(address, tls, keys, rejectsBrowsers, false);

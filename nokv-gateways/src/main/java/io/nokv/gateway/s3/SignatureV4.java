@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -25,6 +26,8 @@ final class SignatureV4 {
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
     private static final Duration MOST_SKEW = Duration.ofMinutes(15);
+    private static final int MAX_SIGNING_KEYS = 4_096;
+    private static final int MAX_CACHED_REGION_LENGTH = 64;
     private static final Duration LONGEST = Duration.ofDays(7);
     /**
      * The texts that a signer may have seen in the bytes of a header: Latin-1; UTF-8 with Unicode's spaces collapsed, as Python does; and UTF-8. For
@@ -73,6 +76,8 @@ final class SignatureV4 {
 
     private final AccessKeys keys;
     private final Clock clock;
+    /** The keys of valid signatures by secret, date and region. Deriving one takes four HMACs. */
+    private final Map<List<String>, byte[]> signingKeys = new ConcurrentHashMap<>();
 
     SignatureV4(AccessKeys keys, Clock clock) {
         this.keys = keys;
@@ -135,14 +140,24 @@ final class SignatureV4 {
         checkTime(time, expiry);
         requireSigned(request, List.of(signedHeaders.split(";")));
         String where = time + "\n" + String.join("/", scope[1], scope[2], scope[3], scope[4]) + "\n";
-        byte[] key = hmac(hmac(hmac(hmac(("AWS4" + secret).getBytes(StandardCharsets.UTF_8), scope[1]), scope[2]),
-                scope[3]), scope[4]);
+        List<String> keyName = List.of(secret, scope[1], scope[2]);
+        byte[] cached = signingKeys.get(keyName);
+        byte[] key = cached != null
+                ? cached
+                : hmac(hmac(hmac(hmac(("AWS4" + secret).getBytes(StandardCharsets.UTF_8), scope[1]), scope[2]),
+                        scope[3]), scope[4]);
         String canonical = "";
         for (UnaryOperator<String> reading : HEADER_READINGS) {
             canonical = canonicalRequest(request, query, signedHeaders, payload, reading);
             if (isSame(
                     hex(hmac(key, ALGORITHM + "\n" + where + hex(sha256(canonical.getBytes(StandardCharsets.UTF_8))))),
                     signature)) {
+                if (cached == null && scope[2].length() <= MAX_CACHED_REGION_LENGTH) {
+                    if (signingKeys.size() >= MAX_SIGNING_KEYS) {
+                        signingKeys.clear();
+                    }
+                    signingKeys.put(keyName, key);
+                }
                 return new Chain(scope[0], key, where, signature);
             }
         }
@@ -155,8 +170,9 @@ final class SignatureV4 {
         StringBuilder canonical = new StringBuilder(request.method()).append('\n')
                 .append(Uris.encode(request.path(), true)).append('\n').append(Uris.canonicalQuery(query)).append('\n');
         for (String name : signedHeaders.split(";")) {
+            String value = request.headers().getOrDefault(name, "");
             canonical.append(name).append(':')
-                    .append(reading.apply(request.headers().getOrDefault(name, "").replaceAll(" +", " ")))
+                    .append(reading.apply(value.contains("  ") ? value.replaceAll(" +", " ") : value))
                     .append('\n');
         }
         return canonical.append('\n').append(signedHeaders).append('\n').append(payload).toString();

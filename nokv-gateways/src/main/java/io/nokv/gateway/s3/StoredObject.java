@@ -3,6 +3,7 @@ package io.nokv.gateway.s3;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -16,20 +17,22 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object at one version. Its ETag is the checksum of the file's content, which any write by another client clears.
  *
- * @param described the extended attributes that are returned as headers: {@code user.NAME} for {@code x-amz-meta-NAME}, and {@code s3.content-type} and
- *            the like
+ * @param content the first page of extents; null unless the entry is a regular file
  * @param storedEtag without quotes; null if the gateway did not write the current bytes
  * @param version the read version
  */
-record StoredObject(Attributes attributes, SortedMap<String, String> described, String storedEtag, long version) {
+record StoredObject(Attributes attributes, List<Xattr> xattrs, ContentPage content, String storedEtag, long version) {
     /** The attribute in which release 0.2.0 stored the ETag. */
     static final XattrName LEGACY_ETAG = XattrName.of("s3.etag");
     /** The attribute that names the multipart upload from which an object was made, so that a repeated completion is recognized. */
     static final String ORIGIN = "s3.upload-id";
+    static final String CHECKSUM = "s3.checksum";
+    static final String PARTS = "s3.parts";
     static final String META = "x-amz-meta-";
     static final String EMPTY_MD5 = "d41d8cd98f00b204e9800998ecf8427e";
 
@@ -43,15 +46,15 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
     private static final Pattern ETAG = Pattern.compile("[0-9a-f]{32}(-\\d{1,5})?");
     private static final Pattern HEADER_NAME = Pattern.compile("[-\\w!#$%&'*+.^`|~]+");
 
-    /** @param content null unless the entry is a regular file */
-    static StoredObject of(Attributes attributes, List<Xattr> xattrs, Content content, long version) {
+    static StoredObject of(Attributes attributes, List<Xattr> xattrs, ContentPage page, long version) {
+        Content content = page == null ? null : page.content();
         String etag = content == null ? null : etag(content);
         for (Xattr xattr : xattrs) {
             if (content != null && content.kind() == Content.Kind.NONE && xattr.name().equals(LEGACY_ETAG)) {
                 etag = valid(new String(xattr.value(), StandardCharsets.UTF_8));
             }
         }
-        return new StoredObject(attributes, described(xattrs), etag, version);
+        return new StoredObject(attributes, xattrs, page, etag, version);
     }
 
     /** Returns the ETag in a content's checksum or of its imported object, without quotes, or null if there is none. */
@@ -69,7 +72,10 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
     static String nameOf(Xattr xattr) {
         String name = xattr.name().escaped();
         String rest = name.startsWith(USER + S3) ? name.substring((USER + S3).length()) : "";
-        return KEPT.contains(rest) || ORIGIN.equals(S3 + rest) ? S3 + rest : name;
+        String plain = S3 + rest;
+        return KEPT.contains(rest) || List.of(ORIGIN, CHECKSUM, PARTS).contains(plain) || plain.startsWith(Tags.PREFIX)
+                ? plain
+                : name;
     }
 
     /** Renames each {@code s3.NAME} to {@code user.s3.NAME}, because a user with a uid may set only {@code user.} attributes. */
@@ -79,6 +85,29 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
         return renamed;
     }
 
+    /** Returns the text of an attribute, or null if there is none. */
+    static @Nullable String text(List<Xattr> xattrs, String name) {
+        for (Xattr xattr : xattrs) {
+            if (nameOf(xattr).equals(name)) {
+                return new String(xattr.value(), StandardCharsets.UTF_8);
+            }
+        }
+        return null;
+    }
+
+    /** Returns an attribute that describes the bytes, or null. It starts with their ETag, so a write by any client invalidates it. */
+    @Nullable
+    String ofBytes(String name) {
+        String text = storedEtag == null ? null : text(xattrs, name);
+        return text != null && text.startsWith(storedEtag + " ") ? text.substring(storedEtag.length() + 1) : null;
+    }
+
+    @Nullable
+    ObjectChecksum checksum() {
+        return ObjectChecksum.parse(ofBytes(CHECKSUM));
+    }
+
+    /** Returns the attributes that are headers: {@code user.NAME} for {@code x-amz-meta-NAME}, and {@code s3.content-type} and the like. */
     static SortedMap<String, String> described(List<Xattr> xattrs) {
         SortedMap<String, String> described = new TreeMap<>();
         for (Xattr xattr : xattrs) {
@@ -107,17 +136,25 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
     }
 
     private static String withoutChunked(String encoding) {
-        return encoding.replaceAll("aws-chunked *,? *", "").replaceAll(", *$", "");
+        return encoding.equals("aws-chunked")
+                ? ""
+                : encoding.replaceAll("aws-chunked *,? *", "").replaceAll(", *$", "");
     }
 
-    /** Returns the ETag with quotes. A file that another client wrote has one that changes with its version. */
+    /** Returns the ETag with quotes. A file that another client wrote has one that changes with its ctime, which a compaction keeps. */
     String etag() {
         return '"' + (storedEtag != null
                 ? storedEtag
                 : size() == 0
                         ? EMPTY_MD5
-                        : Long.toHexString(attributes.inode()) + "-" + Long.toHexString(attributes.version()))
+                        : Long.toHexString(attributes.inode()) + "-" + Long.toHexString(changeStamp()))
                 + '"';
+    }
+
+    /** Mixes in the mtime and the size, because a load can set the ctime. */
+    private long changeStamp() {
+        long multiplier = 0x9E3779B97F4A7C15L;
+        return (attributes.ctimeNs() * multiplier + attributes.mtimeNs()) * multiplier + attributes.size();
     }
 
     long size() {
@@ -132,7 +169,7 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
     SortedMap<String, String> headers() {
         SortedMap<String, String> headers = new TreeMap<>();
         headers.put("content-type", "binary/octet-stream");
-        described.forEach((name, value) -> {
+        described(xattrs).forEach((name, value) -> {
             if (!HEADER_NAME.matcher(name).matches() || !HeaderText.isValid(value)) {
                 headers.merge("x-amz-missing-meta", "1", (count, _) -> Integer.toString(Integer.parseInt(count) + 1));
             } else {
@@ -140,6 +177,10 @@ record StoredObject(Attributes attributes, SortedMap<String, String> described, 
                         HeaderText.encode(value));
             }
         });
+        int tags = Tags.of(xattrs).size();
+        if (tags > 0) {
+            headers.put("x-amz-tagging-count", Integer.toString(tags));
+        }
         headers.put("etag", etag());
         headers.put("last-modified", HTTP_TIME.format(modified()));
         headers.put("accept-ranges", "bytes");

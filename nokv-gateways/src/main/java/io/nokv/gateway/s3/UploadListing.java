@@ -17,7 +17,7 @@ import java.util.TreeSet;
 final class UploadListing {
     private static final int MAX_UPLOADS = 1_000;
     private static final Comparator<Item> ORDER = Comparator
-            .<Item, byte[]>comparing(item -> utf8(item.key), Bytes.ORDER)
+            .<Item, byte[]>comparing(item -> KeyText.bytes(item.key), Bytes.ORDER)
             .thenComparing(Item::id);
 
     /** An upload, or a common prefix with an empty id. */
@@ -45,14 +45,11 @@ final class UploadListing {
         this.max = Math.clamp(request.number("max-uploads", MAX_UPLOADS), 1, MAX_UPLOADS);
     }
 
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
     Xml answer() {
         // The user needs the same privilege as for ListObjects.
         var _ = new BucketTree(user, request.bucket(), prefix, 0).list(
-                new TreeRange(utf8(prefix), Bytes.EMPTY, Bytes.EMPTY, TreeRange.Directories.GROUPS), List.of(), 1, 0);
+                new TreeRange(KeyText.bytes(prefix), Bytes.EMPTY, Bytes.EMPTY, TreeRange.Directories.GROUPS), List.of(),
+                1, 0);
         read();
         boolean isTruncated = items.size() > max;
         Xml xml = Xml.of("ListMultipartUploadsResult").put("Bucket", request.bucket()).put("Prefix", name(prefix))
@@ -78,7 +75,7 @@ final class UploadListing {
     }
 
     private String name(String key) {
-        return Listing.name(request, utf8(key));
+        return Listing.name(request, KeyText.bytes(key));
     }
 
     private void read() {
@@ -108,7 +105,7 @@ final class UploadListing {
         Item item = at < 0
                 ? new Item(key, upload.name().escaped(), upload.attributes().createdNs())
                 : new Item(key.substring(0, at + delimiter.length()), "", 0);
-        int order = Bytes.ORDER.compare(utf8(item.key), utf8(keyMarker));
+        int order = Bytes.ORDER.compare(KeyText.bytes(item.key), KeyText.bytes(keyMarker));
         if (order > 0 || (order == 0 && !idMarker.isEmpty() && item.id.compareTo(idMarker) > 0)) {
             items.add(item);
             if (items.size() > max + 1) {

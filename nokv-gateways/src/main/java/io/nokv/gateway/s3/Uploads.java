@@ -19,19 +19,21 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Multipart uploads. Each is a directory below {@code /.s3-uploads} with a file for each part, so it survives a restart and any gateway can continue it.
@@ -43,7 +45,7 @@ import java.util.regex.Pattern;
 final class Uploads {
     static final String DIRECTORY = ".s3-uploads";
 
-    private static final int MAX_PARTS = 10_000;
+    static final int MAX_PARTS = 10_000;
     private static final int MAX_LISTED_PARTS = 1_000;
     /** The parts that one transaction removes. */
     private static final int BATCH = 5_000;
@@ -52,12 +54,27 @@ final class Uploads {
     private static final NewInode PRIVATE_DIRECTORY = NewInode.directory(0700);
     /** The path of the object. Removing this attribute ends the upload. */
     static final XattrName TARGET = XattrName.of("s3.upload");
+    private static final String ALGORITHM = "s3.checksum-algorithm";
+    private static final String TYPE = "s3.checksum-type";
 
     /** An upload in progress, as read at {@code version}. */
-    record Open(String id, long directory, SortedMap<String, String> described, long version) {}
+    record Open(String id, long directory, List<Xattr> xattrs, long version) {
+        /** Returns the algorithm of the object's checksum, or null if the upload has named none. */
+        @Nullable
+        ChecksumAlgorithm algorithm() {
+            return ChecksumAlgorithm.named(StoredObject.text(xattrs, ALGORITHM));
+        }
+
+        boolean hasFullChecksum() {
+            return ObjectChecksum.FULL_OBJECT.equals(StoredObject.text(xattrs, TYPE));
+        }
+    }
+
+    /** @param etag with quotes */
+    record Completed(String etag, @Nullable ObjectChecksum checksum) {}
 
     /** @param etag without quotes */
-    record Part(int number, Attributes attributes, Content content, String etag) {}
+    record Part(int number, Attributes attributes, Content content, String etag, @Nullable ObjectChecksum checksum) {}
 
     private final Objects objects;
     private final Objects user;
@@ -93,11 +110,20 @@ final class Uploads {
     }
 
     /** Begins an upload, and returns its id. */
-    String begin(Request request) {
+    String begin(Answer answer, Request request) {
+        Map<String, String> xattrs = ObjectCalls.xattrs(request);
+        ChecksumAlgorithm algorithm = ChecksumAlgorithm.named(request.header("x-amz-checksum-algorithm"));
+        if (algorithm != null) {
+            String type = request.headers().getOrDefault("x-amz-checksum-type",
+                    algorithm == ChecksumAlgorithm.CRC64NVME ? ObjectChecksum.FULL_OBJECT : ObjectChecksum.COMPOSITE)
+                    .toUpperCase(Locale.ROOT);
+            xattrs.putAll(Map.of(ALGORITHM, algorithm.name(), TYPE, type));
+            answer.header("x-amz-checksum-algorithm", algorithm.name()).header("x-amz-checksum-type", type);
+        }
         String id = newId();
         List<Operation> steps = new ArrayList<>();
         steps.add(Change.create(mount, path(id), PRIVATE_DIRECTORY).creatingParents(PRIVATE_DIRECTORY));
-        objects.addXattrs(steps, Mutation.resultOf(0), StoredObject.described(request.headers()));
+        objects.addXattrs(steps, Mutation.resultOf(0), xattrs);
         objects.addXattrs(steps, Mutation.resultOf(0), Map.of(TARGET.escaped(), request.path()));
         namespace.transact(steps, null);
         return id;
@@ -112,7 +138,7 @@ final class Uploads {
                 Stat stat = namespace.stat(mount, path(id), Set.of(Stat.Part.XATTRS), 0);
                 if (stat.xattrs().stream().anyMatch(xattr -> xattr.name().equals(TARGET)
                         && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))) {
-                    return new Open(id, stat.entry().inode(), StoredObject.described(stat.xattrs()), stat.version());
+                    return new Open(id, stat.entry().inode(), stat.xattrs(), stat.version());
                 }
             }
         } catch (NamespaceException e) {
@@ -141,6 +167,7 @@ final class Uploads {
         steps.add(new MayFail(new Mutation.Unlink(mount, upload.directory, name(number))));
         steps.add(new Mutation.Create(mount, upload.directory, name(number), NewInode.file(0600)));
         steps.addAll(MountContents.replace(mount, Mutation.resultOf(1), data.content()));
+        objects.addXattrs(steps, Mutation.resultOf(1), data.xattrs());
         try {
             Attributes part = namespace.transact(steps, null).getLast().entry().attributes();
             data.published();
@@ -157,6 +184,12 @@ final class Uploads {
         do {
             ContentDirPage page = namespace.contents().readDirPlus(mount, upload.directory, after, MAX_LISTED_PARTS,
                     upload.version);
+            List<Long> inodes = page.page().entries().stream().map(Entry::inode).toList();
+            List<List<Xattr>> xattrs = new ArrayList<>();
+            while (xattrs.size() < inodes.size()) {
+                xattrs.addAll(
+                        namespace.batchListXattrs(mount, inodes.subList(xattrs.size(), inodes.size()), upload.version));
+            }
             for (int i = 0; i < page.contents().size(); i++) {
                 Entry entry = page.page().entries().get(i);
                 ContentPage content = page.contents().get(i);
@@ -169,7 +202,8 @@ final class Uploads {
                         : StoredObject.etag(content.content());
                 if (etag != null && PART.matcher(entry.name().escaped()).matches()) {
                     int number = Integer.parseInt(entry.name().escaped());
-                    parts.put(number, new Part(number, entry.attributes(), content.content(), etag));
+                    parts.put(number, new Part(number, entry.attributes(), content.content(), etag,
+                            StoredObject.of(entry.attributes(), xattrs.get(i), content, upload.version).checksum()));
                 }
             }
             after = page.page().next();
@@ -190,31 +224,35 @@ final class Uploads {
         for (Part part : page) {
             xml.open("Part").put("PartNumber", part.number).put("ETag", '"' + part.etag + '"')
                     .put("Size", part.content.size())
-                    .put("LastModified", Instant.ofEpochSecond(0, part.attributes.mtimeNs())).close("Part");
+                    .put("LastModified", Instant.ofEpochSecond(0, part.attributes.mtimeNs()));
+            if (part.checksum != null) {
+                xml.put(part.checksum.algorithm().element(), part.checksum.value());
+            }
+            xml.close("Part");
         }
         return xml.close("ListPartsResult");
     }
 
-    /** Publishes the object and ends the upload. A repetition succeeds while the key has that object. Returns the ETag with quotes. */
-    String complete(Request request, XmlElement body) throws IOException {
+    /** Publishes the object and ends the upload. A repetition succeeds while the key has that object. */
+    Completed complete(Request request, XmlElement body) throws IOException {
         Preconditions conditions = Preconditions.of(request, "");
         Open upload = null;
         try {
             upload = find(request);
-            String etag = publishedEtag(request, body);
-            if (etag == null) {
-                etag = publish(upload, request, body, conditions);
+            Completed object = published(request, body);
+            if (object == null) {
+                object = publish(upload, request, body, conditions);
             }
             removeEnded(upload);
-            return etag;
+            return object;
         } catch (S3Exception e) {
             if (e.error() == S3Error.SLOW_DOWN || upload == null && e.error() != S3Error.NO_SUCH_UPLOAD) {
                 throw e;
             }
             // Another request may have ended the upload.
-            String etag = publishedEtag(request, body);
-            if (etag != null) {
-                return etag;
+            Completed object = published(request, body);
+            if (object != null) {
+                return object;
             }
             find(request);
             throw e;
@@ -225,7 +263,8 @@ final class Uploads {
      * Creates the object as the user. If the user may change the upload too, the same transaction ends it. Otherwise the upload ends afterwards, and
      * {@link StoredObject#ORIGIN} covers a crash in between.
      */
-    private String publish(Open upload, Request request, XmlElement body, Preconditions conditions) throws IOException {
+    private Completed publish(Open upload, Request request, XmlElement body, Preconditions conditions)
+            throws IOException {
         NavigableMap<Integer, Part> parts = parts(upload);
         Mutation end = new Mutation.RemoveXattr(mount, upload.directory, TARGET);
         List<Operation> ending = new ArrayList<>();
@@ -235,24 +274,22 @@ final class Uploads {
             parts.keySet().stream().limit(BATCH).forEach(
                     number -> ending.add(new MayFail(new Mutation.Unlink(mount, upload.directory, name(number)))));
         }
-        Map<String, String> xattrs = new TreeMap<>(upload.described);
+        Map<String, String> xattrs = StoredObject.described(upload.xattrs);
+        xattrs.putAll(Tags.of(upload.xattrs));
         xattrs.put(StoredObject.ORIGIN, upload.id);
-        try (ObjectData data = new PartList(objects, upload.version, parts, body).join(request)) {
+        try (ObjectData data = new PartList(objects, upload, parts, body).join(request)) {
             user.put(request.bucket(), request.key(), data, xattrs, conditions, ending);
-            return data.etag();
+            return new Completed(data.etag(), data.checksum());
         }
     }
 
-    /** Returns the ETag of the object if it was made from this upload and these parts, and otherwise null. */
-    private String publishedEtag(Request request, XmlElement body) {
+    /** Returns the object if it was made from this upload and these parts, and otherwise null. */
+    private Completed published(Request request, XmlElement body) {
         try {
             StoredObject object = user.find(request.bucket(), request.key(), 0);
             boolean isSame = object.storedEtag() != null && object.storedEtag().equals(PartList.etagOf(body))
-                    && user.namespace.listXattrs(mount, object.attributes().inode(), object.version()).stream()
-                            .anyMatch(xattr -> StoredObject.nameOf(xattr).equals(StoredObject.ORIGIN)
-                                    && new String(xattr.value(), StandardCharsets.UTF_8)
-                                            .equals(request.query().get("uploadId")));
-            return isSame ? object.etag() : null;
+                    && request.query().get("uploadId").equals(StoredObject.text(object.xattrs(), StoredObject.ORIGIN));
+            return isSame ? new Completed(object.etag(), object.checksum()) : null;
         } catch (S3Exception e) {
             if (e.error() != S3Error.NO_SUCH_KEY && e.error() != S3Error.NO_SUCH_BUCKET) {
                 throw e;

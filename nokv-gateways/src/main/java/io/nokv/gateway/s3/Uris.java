@@ -2,6 +2,7 @@ package io.nokv.gateway.s3;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +34,9 @@ final class Uris {
 
     /** @param plusIsSpace as in a query */
     static String decode(String text, boolean plusIsSpace) {
+        if (text.indexOf('%') < 0) {
+            return plusIsSpace ? text.replace('+', ' ') : text;
+        }
         ByteArrayOutputStream out = new ByteArrayOutputStream(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -44,10 +48,17 @@ final class Uris {
                 out.write(Character.digit(text.charAt(i + 1), 16) << 4 | Character.digit(text.charAt(i + 2), 16));
                 i += 2;
             } else {
-                out.writeBytes(String.valueOf(plusIsSpace && c == '+' ? ' ' : c).getBytes(StandardCharsets.UTF_8));
+                int point = plusIsSpace && c == '+' ? ' ' : text.codePointAt(i);
+                out.writeBytes(Character.toString(point).getBytes(StandardCharsets.UTF_8));
+                i += Character.charCount(point) - 1;
             }
         }
-        return out.toString(StandardCharsets.UTF_8);
+        String decoded = out.toString(StandardCharsets.UTF_8);
+        if (!Arrays.equals(decoded.getBytes(StandardCharsets.UTF_8), out.toByteArray())) {
+            // Replacement characters would make different keys equal.
+            throw S3Error.INVALID_ARGUMENT.because("the URL is not valid UTF-8: " + text);
+        }
+        return decoded;
     }
 
     /** Parameters by name; one without a value has an empty one. */

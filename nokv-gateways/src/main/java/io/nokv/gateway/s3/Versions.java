@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRange.Directories;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,10 +49,10 @@ final class Versions {
         if (marker.isEmpty() && !versionMarker.isEmpty()) {
             throw S3Error.INVALID_ARGUMENT.because("version-id-marker " + versionMarker + " requires a key-marker");
         }
-        byte[] markedKey = marker.getBytes(StandardCharsets.UTF_8);
+        byte[] markedKey = KeyText.bytes(marker);
         byte[] after = marker.isEmpty() ? Bytes.EMPTY : Listing.after(marker, prefix, delimiter);
         boolean resumesKey = !versionMarker.isEmpty() && Arrays.equals(after, Bytes.successor(markedKey));
-        TreeRange range = new TreeRange(prefix.getBytes(StandardCharsets.UTF_8), resumesKey ? markedKey : after,
+        TreeRange range = new TreeRange(KeyText.bytes(prefix), resumesKey ? markedKey : after,
                 Bytes.EMPTY,
                 delimiter.equals("/") ? Directories.GROUPS : Directories.EMPTY);
         long bucket = objects.bucket(request.bucket(), PRESENT);
@@ -100,7 +99,7 @@ final class Versions {
                 .put("Prefix", Listing.name(request, range.prefix()))
                 .put("KeyMarker", Listing.name(request, markedKey)).put("VersionIdMarker", versionMarker);
         if (!delimiter.isEmpty()) {
-            xml.put("Delimiter", Listing.name(request, delimiter.getBytes(StandardCharsets.UTF_8)));
+            xml.put("Delimiter", Listing.name(request, KeyText.bytes(delimiter)));
         }
         if (Listing.isEncoded(request)) {
             xml.put("EncodingType", "url");

@@ -25,16 +25,18 @@ final class Xml {
 
     Xml put(String name, Object value) {
         open(name);
-        String.valueOf(value).codePoints().forEach(c -> {
+        String raw = String.valueOf(value);
+        for (int i = 0; i < raw.length(); i++) {
+            char c = raw.charAt(i);
             switch (c) {
                 case '<' -> text.append("&lt;");
                 case '>' -> text.append("&gt;");
                 case '&' -> text.append("&amp;");
                 case '"' -> text.append("&quot;");
                 case '\r' -> text.append("&#13;");
-                default -> text.appendCodePoint(c < ' ' && c != '\n' && c != '\t' ? 0xfffd : c);
+                default -> text.append(c < ' ' && c != '\n' && c != '\t' ? (char) 0xfffd : c);
             }
-        });
+        }
         return close(name);
     }
 

@@ -25,7 +25,7 @@ record XmlElement(String name, String text, List<XmlElement> children) {
         } else if (bytes.length == 0) {
             return new XmlElement("", "", List.of());
         }
-        XMLInputFactory factory = XMLInputFactory.newFactory();
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         try {
             XMLStreamReader reader = factory.createXMLStreamReader(new ByteArrayInputStream(bytes));
@@ -60,7 +60,12 @@ record XmlElement(String name, String text, List<XmlElement> children) {
     /** Returns the text of the first child of that name, or null if there is none. */
     @Nullable
     String textOf(String child) {
-        return all(child).stream().map(XmlElement::text).findFirst().orElse(null);
+        for (XmlElement element : children) {
+            if (element.name.equals(child)) {
+                return element.text;
+            }
+        }
+        return null;
     }
 
     /** @throws S3Exception NOT_IMPLEMENTED if a child has another name */

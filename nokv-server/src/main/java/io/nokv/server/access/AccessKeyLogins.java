@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +26,22 @@ public final class AccessKeyLogins implements Authenticator {
             .encodeToString(AccessKey.LOGIN_PREFIX.substring(0, AccessKey.LOGIN_PREFIX.length() / 3 * 3)
                     .getBytes(StandardCharsets.US_ASCII));
 
-    private record Login(String id, String token) {}
+    private record Login(String id, String token, boolean isOfPipeline) {}
 
     private final Authenticator others;
     private final Users users;
     /** The name of the user with whom each key was last found. */
     private final Map<String, String> owners = new ConcurrentHashMap<>();
 
-    /** @param others checks the callers that present no access key */
-    public AccessKeyLogins(Authenticator others, Users users) {
+    private final BooleanSupplier isUpgraded;
+    private volatile boolean allowsPipelines;
+
+    /**
+     * @param others checks the callers that present no access key
+     * @param isUpgraded tests whether all servers of the database know {@link AccessKey#PIPELINE_SUFFIX}. It may block
+     */
+    public AccessKeyLogins(Authenticator others, Users users, BooleanSupplier isUpgraded) {
+        this.isUpgraded = isUpgraded;
         this.others = others;
         this.users = users;
     }
@@ -46,7 +54,9 @@ public final class AccessKeyLogins implements Authenticator {
         }
         String owner = owners.get(login.id);
         User user = owner != null && users.areHere() ? users.find(owner) : null;
-        return user != null && accepts(user, login) ? Principals.of(user) : null;
+        return user != null && accepts(user, login) && (allowsPipelines || !login.isOfPipeline)
+                ? Principals.ofAccessKey(user, login.id)
+                : null;
     }
 
     @Override
@@ -63,8 +73,15 @@ public final class AccessKeyLogins implements Authenticator {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
                     "the access key does not exist, or its user may not log in");
         }
+        if (login.isOfPipeline && !allowsPipelines) {
+            if (!isUpgraded.getAsBoolean()) {
+                throw new NamespaceException(Reason.NOT_AUTHENTICATED,
+                        "a pipeline with an access key needs release 0.6.0 on all nodes; use unary calls");
+            }
+            allowsPipelines = true;
+        }
         owners.put(login.id, user.name());
-        return Principals.of(user);
+        return Principals.ofAccessKey(user, login.id);
     }
 
     private @Nullable User search(Login login) {
@@ -95,7 +112,10 @@ public final class AccessKeyLogins implements Authenticator {
         if (!caller.confidential()) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED, "access keys are accepted only over TLS");
         }
-        return new Login(text.substring(AccessKey.LOGIN_PREFIX.length(), colon), text.substring(colon + 1));
+        String name = text.substring(AccessKey.LOGIN_PREFIX.length(), colon);
+        boolean isOfPipeline = name.endsWith(AccessKey.PIPELINE_SUFFIX);
+        return new Login(isOfPipeline ? name.substring(0, name.length() - AccessKey.PIPELINE_SUFFIX.length()) : name,
+                text.substring(colon + 1), isOfPipeline);
     }
 
     @Override

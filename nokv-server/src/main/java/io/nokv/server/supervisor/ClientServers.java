@@ -141,7 +141,11 @@ public final class ClientServers {
                 .maxAnswersBytes(heap / 8)
                 .maxCallsPerConnection(config.grpc().maxCallsPerConnection()).build();
         grpc = FsmetaGrpcServer.start(access::as, quotas::of,
-                logged("gRPC", new AccessKeyLogins(logins, database.namespace().users()), true), grpcOptions,
+                logged("gRPC",
+                        new AccessKeyLogins(logins, database.namespace().users(),
+                                () -> database.store().pendingUpgrade(6) == null),
+                        true),
+                grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls(),
                 () -> readiness.reasonNotReady() == null, database.ports().memory(), database.leaderHints());
 

@@ -68,6 +68,18 @@ public final class SecuredServer implements AutoCloseable {
         return server.database().namespace();
     }
 
+    /** Returns the number of syncs of the server's log. */
+    public long syncs() {
+        return server.database().storeStats().log().syncs();
+    }
+
+    /** Returns the number of open pipelines. */
+    public int pipelines() throws IOException {
+        String stats = CapturedRun.of("stats", "--http", server.httpAddress(), "--sslrootcert",
+                TLS.resolve("ca.crt").toString(), "--json").expect(0).out();
+        return new ObjectMapper().readTree(stats).findValue("pipelines").asInt();
+    }
+
     public String address() {
         return server.grpcAddress();
     }

@@ -129,7 +129,7 @@ public final class S3Command extends GatewayCommand {
             return S3Server.start(backend.server(), backend.mount(), backend.contents(),
                     new S3ServerOptions(new InetSocketAddress(listen, port),
                             tls == null ? null : tls.operators().context(), users, anonymous && !insecure,
-                            copySourcePlusIsSpace),
+                            copySourcePlusIsSpace, backend.metrics()),
                     buckets);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));

@@ -6,6 +6,8 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +103,11 @@ public final class BlobsCommand implements Runnable {
             "It first verifies that the store belongs to the mount."}, footer = {"",
                     "Example: nokv blobs collect --mount datasets"})
     static final class Collect extends StoreCommand {
+        private final Terminal terminal;
+
         Collect(Terminal terminal) {
             super(terminal);
+            this.terminal = terminal;
         }
 
         @Override
@@ -112,7 +118,28 @@ public final class BlobsCommand implements Runnable {
             }
             Table table = new Table("mount", "collected");
             table.row(mount(), contents.collect());
+            try {
+                contents.namespace().contents().measureRetained(mount())
+                        .forEach(one -> terminal.err().println(describe(one)));
+            } catch (NamespaceException e) {
+                terminal.err().println("warning: cannot show the bytes that wait: " + e.getMessage());
+            }
             return table;
+        }
+
+        private static String describe(RetainedBytes retained) {
+            String until = retained.untilMillis() == 0
+                    ? ""
+                    : ", until " + Instant.ofEpochSecond(Math.ceilDiv(retained.untilMillis(), 1_000));
+            return "note: " + (retained.isLowerBound() ? "at least " : "") + retained.bytes() + " bytes wait "
+                    + switch (retained.cause()) {
+                        case TRASH -> "in the trash" + until + "; to shorten that, remove their trees from /.trash";
+                        case HISTORY -> "for the retention period" + until
+                                + "; to shorten that, lower the server's retentionMillis";
+                        case SNAPSHOTS ->
+                            "for snapshots or drafts, until these are retired and no held backup has them; see the column held_blob_bytes of the table snapshots";
+                        case BACKUPS -> "for the holds of backups" + until + "; to shorten that, run nokv hold drop";
+                    };
         }
     }
 

@@ -234,6 +234,10 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getGetBlobStatesMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.GET_BLOB_STATES,
             PipelineCall.Builder::setGetBlobStates, PipelineCall::getGetBlobStates, ReplyCase.BLOB_STATES,
             PipelineReply.Builder::setBlobStates, PipelineReply::getBlobStates);
+    public static final Rpc<MeasureRetainedBlobsRequest, MeasureRetainedBlobsResponse> MEASURE_RETAINED_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getMeasureRetainedBlobsMethod(), Kind.READ, 1, CallCase.MEASURE_RETAINED_BLOBS,
+            PipelineCall.Builder::setMeasureRetainedBlobs, PipelineCall::getMeasureRetainedBlobs,
+            ReplyCase.RETAINED_BLOBS, PipelineReply.Builder::setRetainedBlobs, PipelineReply::getRetainedBlobs);
     public static final Rpc<SetMountStorageRequest, MountInfo> SET_MOUNT_STORAGE = mount(
             FSMetadataGrpc.getSetMountStorageMethod(), Kind.IDEMPOTENT, CallCase.SET_MOUNT_STORAGE,
             PipelineCall.Builder::setSetMountStorage, PipelineCall::getSetMountStorage);
@@ -519,7 +523,7 @@ public final class Rpc<Q, R> {
             BATCH_LOOKUP,
             BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, WRITE_CONTENT, GET_CONTENT,
             BATCH_GET_CONTENT, BEGIN_UPLOADS, RENEW_UPLOADS, ABORT_UPLOADS, LIST_RELEASED_BLOBS, ACKNOWLEDGE_BLOBS,
-            GET_BLOB_STATES, SET_MOUNT_STORAGE,
+            GET_BLOB_STATES, MEASURE_RETAINED_BLOBS, SET_MOUNT_STORAGE,
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,

@@ -55,12 +55,18 @@ final class ContentPrimitive {
         long mtime = givenMtime != null ? givenMtime : w.change().changesBytes() ? m.present(b.mtimeNs()) : b.mtimeNs();
         long ctime = w.change() instanceof ContentChange.Compact && givenMtime == null
                 ? b.ctimeNs()
-                : m.present(b.ctimeNs());
+                : w.change().changesBytes() ? ctimeOfNewBytes(m, b) : m.present(b.ctimeNs());
         InodeBody after = new InodeBody(b.type(), b.mode(), b.uid(), b.gid(), content.size, b.rdev(), b.atimeNs(),
                 mtime, ctime,
                 b.createdNs(), b.target(), b.hasXattrs(), hasContent,
                 b.facts().after(content.size != b.size(), false, false), 0);
         return w.change().changesBytes() ? content.withoutStaleXattrs(b, after) : after;
+    }
+
+    /** Returns a ctime that differs from that of the old content, even if the clock has not advanced. The S3 gateway derives ETags and events from that. */
+    static long ctimeOfNewBytes(MountChanges m, InodeBody before) {
+        long ctime = m.present(before.ctimeNs());
+        return before.hasContent() && ctime == before.ctimeNs() ? ctime + 1 : ctime;
     }
 
     /** Gives a new file a content that has no rows of extents. Returns whether the file has a content row now. */

@@ -169,7 +169,11 @@ final class SetAttrPrimitive {
                         s.gid() != null && s.gid() != b.gid());
         boolean directory = b.isDirectory();
         long mtime = directory ? 0 : time(m, s.has(SetAttrOption.MTIME_NOW), s.mtimeNs(), b.mtimeNs());
-        long ctime = directory ? 0 : s.ctimeNs() != null ? s.ctimeNs() : m.touched(b).ctimeNs();
+        long ctime = directory
+                ? 0
+                : s.ctimeNs() != null
+                        ? s.ctimeNs()
+                        : size != b.size() ? ContentPrimitive.ctimeOfNewBytes(m, b) : m.touched(b).ctimeNs();
         InodeBody after = new InodeBody(b.type(), s.mode() != null ? s.mode() : b.mode(),
                 s.uid() != null ? s.uid() : b.uid(),
                 s.gid() != null ? s.gid() : b.gid(), size, b.rdev(),

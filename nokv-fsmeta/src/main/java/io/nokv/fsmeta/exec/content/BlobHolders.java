@@ -104,7 +104,8 @@ final class BlobHolders {
     /** Writes the row of a blob that is not released. {@code waitsFor} is 0 if the blob still has references. */
     void keep(BlobId blob, long waitsFor) {
         BlobHoldersRecord record = new BlobHoldersRecord(sizes.getOrDefault(blob, 0L), waitsFor, treesOf(blob));
-        if (record.trees().isEmpty() && (waitsFor == 0 || HeldRanges.isMarker(waitsFor))) {
+        if (record.trees().isEmpty()
+                && (waitsFor == 0 || (HeldRanges.isMarker(waitsFor) && runner.pendingUpgrade(6) != null))) {
             delete(blob);
         } else if (!record.equals(stored.get(blob)) && (!kept.trees().isEmpty() || runner.pendingUpgrade(5) == null)) {
             txn.put(ContentKeys.blobHolders(mount.mount(), blob),

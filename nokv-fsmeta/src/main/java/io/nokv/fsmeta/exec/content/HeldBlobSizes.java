@@ -100,7 +100,7 @@ public final class HeldBlobSizes {
     }
 
     /** Adds without overflow, because clients state the sizes. */
-    private static long sum(long bytes, long more) {
+    static long sum(long bytes, long more) {
         return bytes + Math.min(more, Long.MAX_VALUE - bytes);
     }
 }

@@ -14,11 +14,15 @@ record HeldRanges(List<BackupHold> holds) {
     long markerFor(long from, long to) {
         long marker = 0;
         for (BackupHold hold : holds) {
-            if (from <= hold.toVersion() && hold.fromVersion() < to) {
+            if (covers(hold, from, to)) {
                 marker = Math.max(marker, FIRST_MARKER + hold.toVersion());
             }
         }
         return marker;
+    }
+
+    static boolean covers(BackupHold hold, long from, long to) {
+        return from <= hold.toVersion() && hold.fromVersion() < to;
     }
 
     static boolean isMarker(long version) {

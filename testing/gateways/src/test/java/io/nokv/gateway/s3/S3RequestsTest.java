@@ -205,23 +205,23 @@ class S3RequestsTest {
         ok(send("PUT", "plain", "kept", "x-amz-acl", "private", "x-amz-storage-class", "STANDARD"));
         for (String header : List.of("x-amz-write-offset-bytes:4", "x-amz-server-side-encryption:AES256",
                 "x-amz-server-side-encryption-customer-algorithm:AES256", "x-amz-acl:public-read",
-                "x-amz-storage-class:GLACIER", "x-amz-tagging:a=b", "x-amz-object-lock-mode:COMPLIANCE",
+                "x-amz-storage-class:GLACIER", "x-amz-object-lock-mode:COMPLIANCE",
                 "x-amz-checksum-xxhash64:AAAAAAAAAAA=", "x-amz-expected-bucket-owner:1", "x-amz-future:1",
                 "Content-Range:bytes 0-3/8", "If-Modified-Since:" + LONG_AGO, "Range:bytes=0-1")) {
             fails("NotImplemented", send("PUT", "plain", "lost", header.split(":", 2)));
         }
-        for (String target : List.of("plain?acl", "plain?tagging", "plain?renameObject", "plain?partNumber=1",
+        for (String target : List.of("plain?acl", "?tagging", "plain?partNumber=1",
                 "plain?versionId=1", "plain?x-amz-acl=public-read", "?versioning")) {
             fails("NotImplemented", send("PUT", target, "lost"));
         }
-        for (String target : List.of("plain?acl", "plain?partNumber=2", "?logging", "?uploads&max-keys=1",
+        for (String target : List.of("plain?acl", "?logging", "?uploads&max-keys=1",
                 "?list-type=3",
                 "?start-after=a")) {
             fails("NotImplemented", send("GET", target, ""));
         }
         fails("InvalidArgument", send("GET", "?versions&version-id-marker=1", ""));
         fails("NotImplemented", send("GET", "plain", "", "Range", "bytes=0-0,2-2"));
-        fails("NotImplemented", send("DELETE", "plain?tagging", ""));
+        fails("NotImplemented", send("DELETE", "?tagging", ""));
         fails("NotImplemented", send("POST", "plain?uploads", "", "x-amz-server-side-encryption", "AES256"));
         fails("NotImplemented", send("POST", "?delete", "<Delete><Object><Key>plain</Key><New/></Object></Delete>"));
         fails("NotImplemented", send("PUT", "", "<CreateBucketConfiguration><Tags/></CreateBucketConfiguration>"));

@@ -37,6 +37,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,7 @@ import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Access keys and the privileges of their users, with the AWS SDK and TLS toward the server. */
@@ -67,7 +69,8 @@ class S3UsersTest {
     @BeforeAll
     static void start() throws IOException {
         server = new SecuredServer(directory,
-                MountStorage.NONE.withBlobStore(Files.createDirectory(directory.resolve("blobs")).toString()));
+                MountStorage.NONE.withInlineBytes(4)
+                        .withBlobStore(Files.createDirectory(directory.resolve("blobs")).toString()));
         NamespaceClientOptions options = server.options("gateway", SecuredServer.PASSWORD);
         own = NamespaceClient.connect(options);
         contents = MountContents.open(own, MOUNT, ContentOptions.DEFAULT.withBlobBytes(4_096));
@@ -109,6 +112,11 @@ class S3UsersTest {
                 .map(S3Object::key).toList();
     }
 
+    private static void tag(S3Client s3, String bucket, String key) {
+        s3.putObjectTagging(put -> put.bucket(bucket).key(key).tagging(all -> all
+                .tagSet(List.of(software.amazon.awssdk.services.s3.model.Tag.builder().key("a").value("b").build()))));
+    }
+
     private static String begin(S3Client s3, String bucket, String key) {
         return s3.createMultipartUpload(create -> create.bucket(bucket).key(key)).uploadId();
     }
@@ -126,6 +134,9 @@ class S3UsersTest {
         assertEquals("the secret", get(reader, "private", "secret"));
         assertEquals(List.of("secret"), list(reader, "private", ""));
         for (Executable change : List.<Executable>of(() -> put(reader, "private", "secret", "lost"),
+                () -> put(reader, "private", "secret", "not inline"), () -> tag(reader, "private", "secret"),
+                () -> reader.deleteObjectTagging(delete -> delete.bucket("private").key("secret")),
+                () -> reader.renameObject(rename -> rename.bucket("private").renameSource("secret").key("lost")),
                 () -> put(reader, "private", "new/", ""), () -> reader.createBucket(bucket -> bucket.bucket("new")),
                 () -> reader.deleteObject(delete -> delete.bucket("private").key("secret")),
                 () -> reader.copyObject(copy -> copy.sourceBucket("private").sourceKey("secret")
@@ -204,6 +215,16 @@ class S3UsersTest {
         fails("AccessDenied", () -> list(s3, "shared", "teams/"));
         fails("AccessDenied", () -> put(s3, "shared", "teams/b", "lost"));
         fails("NoSuchKey", () -> get(s3, "shared", "teams/b"));
+        fails("NoSuchKey", () -> s3.renameObject(r -> r.bucket("shared").renameSource("teams/b").key("teams/a/b")));
+        fails("AccessDenied",
+                () -> s3.renameObject(r -> r.bucket("shared").renameSource("teams/a/again").key("teams/b")));
+        s3.renameObject(r -> r.bucket("shared").renameSource("teams/a/again").key("teams/a/d/moved"));
+        assertEquals(List.of("teams/b AccessDenied"), s3
+                .deleteObjects(delete -> delete.bucket("shared")
+                        .delete(all -> all.objects(Stream.of("teams/b", "teams/a/d/moved")
+                                .map(key -> ObjectIdentifier.builder().key(key).build()).toList())))
+                .errors().stream().map(error -> error.key() + " " + error.code()).toList());
+        assertEquals(List.of("teams/a/", "teams/b"), list(admin, "shared", ""));
     }
 
     @Test
@@ -213,8 +234,10 @@ class S3UsersTest {
         server.namespace().apply(Change.create(MOUNT, EntryPath.of("/open"), NewInode.directory(0777)), null);
         put(s3, "open", "a/b", "mine");
         assertEquals("mine", get(s3, "open", "a/b"));
+        tag(s3, "open", "a/b");
         HeadObjectResponse head = s3.headObject(object -> object.bucket("open").key("a/b"));
         assertTrue(head.contentType().startsWith("text/plain") && head.metadata().isEmpty(), head::toString);
+        assertEquals(1, head.tagCount());
         String upload = begin(s3, "open", "parts");
         CompletedPart part = CompletedPart.builder().partNumber(1).eTag(s3
                 .uploadPart(put -> put.bucket("open").key("parts").uploadId(upload).partNumber(1),

@@ -50,7 +50,7 @@ async function presignedUrls() {
 
   // A header in the query has its full effect.
   await presigned('PUT', sdk.PutObjectCommand, { Key, ChecksumSHA256: sha256('right') }, 'wrong', 400);
-  await presigned('PUT', sdk.PutObjectCommand, { Key, Tagging: 'a=b' }, 'wrong', 501);
+  await presigned('PUT', sdk.PutObjectCommand, { Key, ACL: 'public-read' }, 'wrong', 501);
   await presigned('PUT', sdk.CopyObjectCommand, { Key: 'copied', CopySource: `${Bucket}/${Key}` });
   assert.equal((await read('copied')).toString(), 'hello');
   await presigned('PUT', sdk.PutObjectCommand, { Key, ChecksumSHA256: sha256('right') }, 'right');

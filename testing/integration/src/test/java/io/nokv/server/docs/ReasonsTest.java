@@ -274,6 +274,7 @@ class ReasonsTest {
             note("GetBlobOwnership", () -> contents.ownership(mount));
             note("SetBlobOwnership", () -> contents.shareBlobs(mount, "other-1"));
             note("ListReleasedBlobs", () -> contents.released(mount, null, 1));
+            note("MeasureRetainedBlobs", () -> contents.measureRetained(mount));
             note("GetBlobStates", () -> contents.blobStates(mount, aborted));
             note("SetMountStorage", () -> contents.setStorage(mount, MountStorage.NONE));
             note("AcknowledgeBlobs", () -> contents.acknowledge(mount, List.of(new BlobId(1, 2))));
