@@ -42,6 +42,11 @@ final class GeneratedKeys {
         return clause.with(columns);
     }
 
+    /** Discards the keys of the last execution. */
+    void clear() {
+        keep(NONE, List.of());
+    }
+
     void keep(Meta.Signature of, List<Object> returned) {
         signature = of;
         rows = returned;

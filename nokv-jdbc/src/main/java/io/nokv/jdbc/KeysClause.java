@@ -39,9 +39,12 @@ final class KeysClause {
     /**
      * The text itself when the statement has a RETURNING or nothing to return.
      *
-     * @param columns null: the inode that an INSERT made
+     * @param columns null for the inode or the identity columns of an INSERT
      */
     String with(String[] columns) {
+        if (columns == null && !returning && isOfChange() && beginning.get(0).equals("INSERT") && !makesInodes()) {
+            return sql.substring(0, end) + SqlLexer.GENERATED_KEYS;
+        }
         String wanted = columns == null
                 ? makesInodes() ? "inode" : ""
                 : Stream.of(columns).map(name -> '"' + String.valueOf(name).replace("\"", "\"\"") + '"')

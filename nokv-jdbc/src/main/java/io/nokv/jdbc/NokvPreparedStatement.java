@@ -98,6 +98,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public long[] executeLargeBatch() throws SQLException {
+        keys.clear();
         return parameterValueBatch.isEmpty() ? new long[0] : NokvStatement.batch(super::executeLargeBatch);
     }
 

@@ -198,4 +198,9 @@ public interface NamespaceTxn extends NamespaceView {
     /** Drops everything that was not committed. */
     @Override
     void close();
+
+    /** Returns the latest stored views with this transaction's changes. Changes commit and roll back with the transaction. */
+    default StoredViews storedViews() {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot change views");
+    }
 }

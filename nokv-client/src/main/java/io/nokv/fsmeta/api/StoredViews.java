@@ -3,7 +3,7 @@ package io.nokv.fsmeta.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stored SQL views of all mounts. Each change is a transaction of its own. Every call can fail with MOUNT_NOT_FOUND. Thread-safe. */
+/** The stored SQL views of all mounts. Outside a {@link NamespaceTxn}, each change commits at once. Every call can fail with MOUNT_NOT_FOUND. Thread-safe. */
 public interface StoredViews {
     /** Returns the view, or null if there is none. */
     @Nullable
@@ -37,4 +37,9 @@ public interface StoredViews {
      * @param users names of users and roles; "public" stands for everybody
      */
     void setReaders(String mount, String name, List<String> users, boolean grant);
+
+    /** Transfers a view to the user or role with an id. NOT_FOUND for the view. */
+    default void setOwner(String mount, String name, long owner) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot change the owner of a view");
+    }
 }

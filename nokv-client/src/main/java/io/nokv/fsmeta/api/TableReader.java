@@ -63,6 +63,11 @@ public interface TableReader {
     /** Returns the first value of a sequence that no node has reserved. All values in the table's rows are below it. */
     long reservedValues(StoredTable table, long sequence);
 
+    /** Works like {@link #reservedValues}, but includes the reservations after this view's version. */
+    default long latestReservedValues(StoredTable table, long sequence) {
+        return reservedValues(table, sequence);
+    }
+
     /**
      * Returns the ids of the users and roles that may create tables, and perhaps {@link StoredTable#PUBLIC}. The result is the latest committed list,
      * unless the transaction has changed it.

@@ -148,4 +148,9 @@ public interface TableWriter extends TableReader {
 
     /** Sets the limit on the bytes of the mount's tables, or removes it with 0. A limit below the usage only prevents growth. */
     void setLimit(long bytes);
+
+    /** Returns whether all nodes can read a storage format. */
+    default boolean hasFormat(int format) {
+        throw NamespaceException.notImplemented(this, "hasFormat");
+    }
 }

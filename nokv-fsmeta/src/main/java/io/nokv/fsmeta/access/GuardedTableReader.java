@@ -118,6 +118,12 @@ class GuardedTableReader<T extends TableReader> implements TableReader {
     }
 
     @Override
+    public final long latestReservedValues(StoredTable table, long sequence) {
+        requireAny(table, StoredTable.ALL);
+        return all.latestReservedValues(table, sequence);
+    }
+
+    @Override
     public final Usage usage() {
         rights.requireAdministrator("read the total size of a mount's tables");
         return all.usage();

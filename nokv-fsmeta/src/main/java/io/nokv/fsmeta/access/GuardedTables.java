@@ -116,4 +116,9 @@ final class GuardedTables extends GuardedTableReader<TableWriter> implements Tab
         rights.requireAdministrator("limit the bytes of a mount's tables");
         all.setLimit(bytes);
     }
+
+    @Override
+    public boolean hasFormat(int format) {
+        return all.hasFormat(format);
+    }
 }

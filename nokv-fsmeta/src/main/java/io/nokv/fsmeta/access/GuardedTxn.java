@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -157,6 +158,15 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     public TableWriter tables(String mount) {
         rights.requireRead(mount);
         return new GuardedTables(all.tables(mount), rights, mount);
+    }
+
+    @Override
+    public StoredViews storedViews() {
+        return new GuardedViews(all.storedViews(), rights,
+                (mount, action) -> drafts.guard().change(List.of(mount), () -> {
+                    action.run();
+                    return mount;
+                }));
     }
 
     @Override

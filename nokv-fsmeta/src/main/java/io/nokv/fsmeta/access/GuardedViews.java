@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.StoredViews;
@@ -61,7 +62,8 @@ final class GuardedViews implements StoredViews {
     }
 
     private boolean owns(StoredView view) {
-        return rights.isUnrestricted() || rights.owns(view.owner());
+        return rights.isUnrestricted() || rights.owns(view.owner())
+                || (view.owner() != Principals.NO_ID && rights.isAmong(List.of(view.owner())));
     }
 
     @Override
@@ -90,6 +92,17 @@ final class GuardedViews implements StoredViews {
             throw new NamespaceException(Reason.NOT_FOUND, "there is no view " + name);
         }
         asUser.accept(mount, () -> all.setReaders(mount, name, users, grant));
+    }
+
+    @Override
+    public void setOwner(String mount, String name, long owner) {
+        if (!findOwn(mount, name)) {
+            throw new NamespaceException(Reason.NOT_FOUND, "there is no view " + name);
+        }
+        if (!rights.isAmong(List.of(owner))) {
+            rights.requireAdministrator("give a view to another user, or to a role without being its member");
+        }
+        asUser.accept(mount, () -> all.setOwner(mount, name, owner));
     }
 
     /** Returns whether the view is visible. Throws NOT_PERMITTED if it is, and belongs to another user. */

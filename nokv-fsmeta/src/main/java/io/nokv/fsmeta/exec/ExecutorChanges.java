@@ -17,7 +17,7 @@ interface ExecutorChanges extends ExecutorCalls {
     default NamespaceTxn begin(long version) {
         return gate()
                 .call(() -> new ExecutorTxn(parts().viewSources, parts().changeSets, parts().rowLocks, parts().merges,
-                        parts().runner,
+                        parts().users, parts().runner,
                         version == 0 ? parts().runner.begin() : parts().runner.begin(version))
                         .beforeWrite(gate()::finishStartup));
     }

@@ -16,7 +16,9 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
@@ -25,6 +27,7 @@ import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.journal.TransactionClaims;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
+import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.snapshot.Publication;
 import io.nokv.fsmeta.exec.snapshot.TreeMerges;
@@ -71,6 +74,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     };
     private final Rebase rebase;
     private final TreeMerges merges;
+    private final Users users;
     /** Null until the first merge or label. */
     private Publication publication;
     private final TableBudget tableBudget;
@@ -88,12 +92,14 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private boolean readsUnsynced;
     private Runnable beforeWrite = () -> {};
 
-    ExecutorTxn(ViewSources sources, ChangeSets changeSets, RowLocks rowLocks, TreeMerges merges, TxnRunner runner,
+    ExecutorTxn(ViewSources sources, ChangeSets changeSets, RowLocks rowLocks, TreeMerges merges, Users users,
+            TxnRunner runner,
             Txn txn) {
         super(sources, txn, null);
         this.runner = runner;
         this.txn = txn;
         this.rowLocks = rowLocks;
+        this.users = users;
         this.merges = merges;
         this.changes = changeSets.begin(txn);
         this.rebase = new Rebase(changes, () -> changes.limitMemory(savepoints));
@@ -317,6 +323,14 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             publication = merges.publicationOf(changes);
         }
         return publication;
+    }
+
+    @Override
+    public StoredViews storedViews() {
+        return new ViewTable(runner, txn, sources.mounts(), users, this::call, () -> {
+            changes.limitMemory(savepoints);
+            changes.requireNotTooLarge();
+        });
     }
 
     @Override

@@ -15,6 +15,9 @@ import java.util.Locale;
  * delimiter. A comment can therefore contain a pattern such as <code>/data/&#42;</code>.
  */
 public final class SqlLexer {
+    /** The end of an INSERT whose client wants the serial and identity columns returned. Servers before 0.6.0 ignore it. */
+    public static final String GENERATED_KEYS = " /* nokv: return generated keys */";
+
     /** The kinds of token. */
     public enum Kind {
         /** A keyword or an unquoted identifier. */

@@ -6,11 +6,16 @@ package io.nokv.sql.api;
  * @param label as the query names it
  * @param table table it comes from, or empty
  * @param precision length for VARCHAR and VARBINARY, fraction digits for TIMESTAMP, digits for DECIMAL, else 0
+ * @param enumName the enum type whose labels a column of text or of text arrays has, or empty
  */
 public record Column(String label, String table, Type type, int precision, int scale, boolean nullable,
-        String remarks) {
+        String remarks, String enumName) {
+    public Column(String label, String table, Type type, int precision, int scale, boolean nullable, String remarks) {
+        this(label, table, type, precision, scale, nullable, remarks, "");
+    }
+
     public Column withLabel(String other) {
-        return new Column(other, table, type, precision, scale, nullable, remarks);
+        return new Column(other, table, type, precision, scale, nullable, remarks, enumName);
     }
 
     /** How values travel in rows and parameters. */
@@ -60,7 +65,9 @@ public record Column(String label, String table, Type type, int precision, int s
         TIMESTAMP_ARRAY(TIMESTAMP), LOCAL_TIMESTAMP_ARRAY(LOCAL_TIMESTAMP), DATE_ARRAY(DATE), TIME_ARRAY(TIME),
         INTERVAL_ARRAY(INTERVAL), JSON_ARRAY(JSON), JSONB_ARRAY(JSONB), INT2VECTOR(SMALLINT), OIDVECTOR(OID),
         REGCLASS_ARRAY(REGCLASS), REGTYPE_ARRAY(REGTYPE), REGPROC_ARRAY(REGPROC), REGPROCEDURE_ARRAY(REGPROCEDURE),
-        REGNAMESPACE_ARRAY(REGNAMESPACE), REGROLE_ARRAY(REGROLE), UUID, UUID_ARRAY(UUID), RECORD, RECORD_ARRAY(RECORD);
+        REGNAMESPACE_ARRAY(REGNAMESPACE), REGROLE_ARRAY(REGROLE), UUID, UUID_ARRAY(UUID), RECORD, RECORD_ARRAY(RECORD),
+        /** The values of enum types inside a plan. Results and parameters have them as text. */
+        ENUM, ENUM_ARRAY(ENUM);
 
         private final Type element;
 
@@ -80,6 +87,11 @@ public record Column(String label, String table, Type type, int precision, int s
         /** Returns whether the values or their elements have a time of day. One with a fraction of a millisecond is a BigDecimal. */
         public boolean hasTimes() {
             return element != null ? element.hasTimes() : this == TIMESTAMP || this == LOCAL_TIMESTAMP || this == TIME;
+        }
+
+        /** Returns the type in which clients send and receive the values. */
+        public Type external() {
+            return this == ENUM ? TEXT : this == ENUM_ARRAY ? TEXT_ARRAY : this;
         }
 
         /** Returns whether this is {@code regclass} or one of its relatives. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlSession;
 import java.util.List;
@@ -18,12 +19,24 @@ final class Batches {
         return prepared;
     }
 
+    /** Returns the plans for a batch of a statement. A batch returns no rows, so it omits the generated keys that the server has added. */
+    static TypedStatement plans(ClientConnection c, OpenStatement s) {
+        int keys = s.prepared.returnsRows()
+                ? s.prepared.sql().lastIndexOf(SqlLexer.GENERATED_KEYS + " RETURNING \"")
+                : -1;
+        TypedStatement plans = keys < 0
+                ? s.plans
+                : TypedStatement.prepare(c.session, s.prepared.sql().substring(0, keys));
+        change(plans.inferred());
+        return plans;
+    }
+
     /** Executes each run of rows that need the same plan as one batch. */
-    static long[] update(ClientConnection c, OpenStatement s, List<Parameters> rows) {
+    static long[] update(ClientConnection c, OpenStatement s, TypedStatement plans, List<Parameters> rows) {
         long[] counts = new long[rows.size()];
         for (int from = 0, to = 0; from < counts.length; from = to) {
-            PreparedSql plan = s.plans.planFor(rows.get(to++).types(), c.session);
-            while (to < counts.length && s.plans.planFor(rows.get(to).types(), c.session) == plan) {
+            PreparedSql plan = plans.planFor(rows.get(to++).types(), c.session);
+            while (to < counts.length && plans.planFor(rows.get(to).types(), c.session) == plan) {
                 to++;
             }
             System.arraycopy(update(c, s, plan, rows.subList(from, to).stream().map(Parameters::values).toList()), 0,

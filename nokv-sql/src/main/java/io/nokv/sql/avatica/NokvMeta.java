@@ -543,9 +543,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public ExecuteBatchResult executeBatch(StatementHandle h, List<List<TypedValue>> rows) {
         return on(h.connectionId, c -> {
             OpenStatement s = prepared(c, h.id);
-            Batches.change(s.prepared);
+            TypedStatement plans = Batches.plans(c, s);
             return Batches.run(c,
-                    () -> Batches.update(c, s, rows.stream().map(row -> parameters(c, s, row)).toList()));
+                    () -> Batches.update(c, s, plans, rows.stream().map(row -> parameters(c, s, row)).toList()));
         });
     }
 

@@ -7,6 +7,8 @@ import io.nokv.sql.catalog.TableDefinition.Field;
 import io.nokv.sql.catalog.TableDefinition.Identity;
 import io.nokv.sql.catalog.TableDefinition.Index;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -14,7 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,10 @@ public final class DefinitionCodec {
     /** Since format 6: tagged sections follow the body of {@link #VERSION}. A definition without sections keeps that version. */
     private static final int WITH_SECTIONS = 2;
     private static final int REFERENCES = 1;
+    private static final int ENUM_COLUMN = 2;
+    private static final int CHECK_DIALECTS = 3;
+    /** Has no payload. It keeps release 0.5.0 from taking a sequence or a type for a table. */
+    private static final int NOT_A_TABLE = 4;
 
     private DefinitionCodec() {}
 
@@ -67,6 +75,25 @@ public final class DefinitionCodec {
         if (!table.references().isEmpty()) {
             out.number(REFERENCES);
             encode(table.references(), out);
+        }
+        for (int i = 0; i < table.columns().size(); i++) {
+            EnumType type = table.columns().get(i).enumType();
+            if (type != null) {
+                out.number(ENUM_COLUMN);
+                out.number(i);
+                out.text(type.name());
+                out.list(type.values(), value -> {
+                    out.number(value.rank());
+                    out.text(value.label());
+                });
+            }
+        }
+        if (table.checks().stream().anyMatch(check -> check.dialect() != null)) {
+            out.number(CHECK_DIALECTS);
+            table.checks().forEach(check -> out.text(check.dialect() == null ? null : check.dialect().name()));
+        }
+        if (table.kind() != TableDefinition.Kind.TABLE) {
+            out.number(NOT_A_TABLE);
         }
         return out.bytes.toByteArray();
     }
@@ -158,7 +185,7 @@ public final class DefinitionCodec {
         Supplier<Integer> position = () -> Objects.checkIndex(in.integer(), columns.size());
         List<Index> indexes = in.list(() -> new Index(in.integer(), in.text(), in.list(position), in.list(position),
                 in.flag(), in.flag(), in.flag()));
-        List<Check> checks = in.list(() -> new Check(in.text(), in.text(), in.list(position)));
+        List<Check> checks = in.list(() -> new Check(in.text(), in.text(), in.list(position), null));
         return new TableDefinition(name, label, comment, List.copyOf(columns), fields, indexes, checks,
                 TableDefinition.OnCommit.PRESERVE_ROWS, nextId, References.NONE, stored);
     }
@@ -166,9 +193,32 @@ public final class DefinitionCodec {
     private static TableDefinition withSection(TableDefinition table, Input in) {
         int tag = in.integer();
         return switch (tag) {
+            case ENUM_COLUMN -> withEnum(table, in);
+            case CHECK_DIALECTS -> withDialects(table, in);
+            case NOT_A_TABLE -> table;
             case REFERENCES -> table.with(references(in, table.columns().size()));
             default -> throw new IllegalArgumentException("unknown section " + tag);
         };
+    }
+
+    private static TableDefinition withEnum(TableDefinition table, Input in) {
+        int position = in.integer();
+        String name = in.text();
+        Map<Long, String> labels = new TreeMap<>();
+        in.list(() -> Map.entry(in.number(), in.text())).forEach(label -> labels.put(label.getKey(), label.getValue()));
+        List<TableColumn> columns = new ArrayList<>(table.columns());
+        columns.set(position, columns.get(position).withEnum(new EnumType(name, labels)));
+        return table.with(List.copyOf(columns), table.fields(), table.checks());
+    }
+
+    private static TableDefinition withDialects(TableDefinition table, Input in) {
+        List<Check> checks = new ArrayList<>();
+        for (Check check : table.checks()) {
+            String dialect = in.optionalText();
+            checks.add(new Check(check.name(), check.expression(), check.columns(),
+                    dialect == null ? null : Dialect.valueOf(dialect)));
+        }
+        return table.with(table.columns(), table.fields(), List.copyOf(checks));
     }
 
     private static References references(Input in, int columns) {

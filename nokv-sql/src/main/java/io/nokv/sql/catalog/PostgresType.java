@@ -90,7 +90,7 @@ public enum PostgresType {
             case TIMESTAMP -> TIMESTAMPTZ;
             case DATE -> DATE;
             case TIME -> TIME;
-            case NULL, TEXT -> TEXT;
+            case NULL, TEXT, ENUM -> TEXT;
             case SMALLINT -> INT2;
             case REAL -> FLOAT4;
             case LOCAL_TIMESTAMP -> TIMESTAMP;

@@ -3,16 +3,24 @@ package io.nokv.sql.catalog;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a temporary sequence, or of the sequence of a serial or identity column.
+ * The definition of a sequence.
  *
  * @param owner the table whose serial or identity column it fills, and with which it is dropped
  * @param first the first value since the sequence was created or restarted
  */
 public record SequenceDefinition(String name, @Nullable String owner, long start, long first, long increment,
         long min, long max, boolean cycles) {
+    /** The types of sequences, from the narrowest. */
+    public static final List<Column.Type> TYPES = List.of(Column.Type.SMALLINT, Column.Type.INTEGER,
+            Column.Type.BIGINT);
+
+    /** The state of a sequence. If {@code isCalled}, the value is used up. */
+    public record Position(long value, boolean isCalled) {}
+
     public SequenceDefinition {
         if (increment == 0) {
             throw SqlState.INVALID_PARAMETER.failure("INCREMENT must not be zero");
@@ -43,7 +51,45 @@ public record SequenceDefinition(String name, @Nullable String owner, long start
                 max == oldMax ? newMax : Math.min(max, newMax), cycles);
     }
 
-    private static long largest(Column.Type type) {
+    /** Returns the type of the values: the one whose limit is a bound, or else that of the column if it is wide enough. */
+    public Column.Type type(Column.Type column) {
+        return TYPES.stream().filter(type -> fits(type) && (max == largest(type) || min == -largest(type) - 1))
+                .findFirst()
+                .orElse(TYPES.contains(column) && fits(column) ? column : Column.Type.BIGINT);
+    }
+
+    private boolean fits(Column.Type type) {
+        return max <= largest(type) && min >= -largest(type) - 1;
+    }
+
+    SequenceDefinition requireType(Column.Type type) {
+        if (!fits(type)) {
+            throw SqlState.INVALID_PARAMETER
+                    .failure("MINVALUE or MAXVALUE is out of range for the type " + PostgresType.of(type).sqlName());
+        }
+        return this;
+    }
+
+    /** Returns whether this sequence can go on with the first value and the counter of its previous definition. */
+    public boolean continues(SequenceDefinition old) {
+        return increment == old.increment && old.first >= min && old.first <= max && cycles == old.cycles
+                && (!cycles || (min == old.min && max == old.max));
+    }
+
+    /** Returns the state after {@code count} values were requested, which may be more than the sequence has. */
+    public Position positionAfter(long count) {
+        return count == 0
+                ? new Position(first, false)
+                : new Position(
+                        valueAfter(!cycles && Long.compareUnsigned(count, stepsLeft()) > 0 ? stepsLeft() : count - 1),
+                        true);
+    }
+
+    private long stepsLeft() {
+        return Long.divideUnsigned(increment > 0 ? max - first : first - min, Math.abs(increment));
+    }
+
+    static long largest(Column.Type type) {
         return switch (type) {
             case SMALLINT -> Short.MAX_VALUE;
             case INTEGER -> Integer.MAX_VALUE;
@@ -57,7 +103,7 @@ public record SequenceDefinition(String name, @Nullable String owner, long start
     public long valueAfter(long count) {
         // The distances fit into an unsigned long.
         long step = Math.abs(increment);
-        long stepsLeft = Long.divideUnsigned(increment > 0 ? max - first : first - min, step);
+        long stepsLeft = stepsLeft();
         if (Long.compareUnsigned(count, stepsLeft) <= 0) {
             return first + count * increment;
         }

@@ -52,7 +52,7 @@ public final class SystemTable extends AbstractTable {
     private static Map<String, SystemTable> load() {
         Map<String, Column.Type> types = new HashMap<>();
         for (Column.Type type : Column.Type.values()) {
-            if (type != Column.Type.NULL) {
+            if (type != Column.Type.NULL && type == type.external()) {
                 types.put(PostgresType.nameOf(type), type);
             }
         }

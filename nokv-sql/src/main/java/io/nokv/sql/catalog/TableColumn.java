@@ -1,6 +1,7 @@
 package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.NamedType;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
@@ -15,9 +16,10 @@ import org.apache.calcite.sql.type.SqlTypeName;
  * @param precision length of VARCHAR and VARBINARY, fraction digits of TIMESTAMP, digits of DECIMAL, else 0
  * @param reader takes the value out of one source row; null in a temporary table
  * @param isSystem see {@link #asSystem}
+ * @param enumType null unless {@code id} is ENUM
  */
 public record TableColumn(String name, SqlTypeName type, int precision, boolean nullable, String remarks, Reader reader,
-        Column.Type id, int scale, boolean isSystem) {
+        Column.Type id, int scale, boolean isSystem, EnumType enumType) {
     /** The prefix of a system column's name in Calcite's row type. It keeps the column out of Calcite's own name resolution. */
     private static final String SYSTEM_PREFIX = "nokv$";
 
@@ -30,7 +32,7 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
     /** Creates an ordinary column. */
     public TableColumn(String name, SqlTypeName type, int precision, boolean nullable, String remarks, Reader reader,
             Column.Type id, int scale) {
-        this(name, type, precision, nullable, remarks, reader, id, scale, false);
+        this(name, type, precision, nullable, remarks, reader, id, scale, false, null);
     }
 
     TableColumn(String name, SqlTypeName type, int precision, boolean nullable, String remarks, Reader reader) {
@@ -65,15 +67,21 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
     }
 
     TableColumn described(String newRemarks, Reader newReader) {
-        return new TableColumn(name, type, precision, nullable, newRemarks, newReader, id, scale, isSystem);
+        return new TableColumn(name, type, precision, nullable, newRemarks, newReader, id, scale, isSystem, enumType);
     }
 
     public TableColumn withRemarks(String newRemarks) {
         return described(newRemarks, reader);
     }
 
+    /** Returns this column with an enum type. */
+    public TableColumn withEnum(EnumType labels) {
+        return new TableColumn(name, SqlTypeName.OTHER, 0, nullable, remarks, reader, Column.Type.ENUM, 0, isSystem,
+                labels);
+    }
+
     TableColumn asNullable() {
-        return new TableColumn(name, type, precision, true, remarks, reader, id, scale, isSystem);
+        return new TableColumn(name, type, precision, true, remarks, reader, id, scale, isSystem, enumType);
     }
 
     /**
@@ -81,7 +89,7 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
      * adding one changes no existing query. It must follow all ordinary columns of its table.
      */
     TableColumn asSystem() {
-        return new TableColumn(name, type, precision, nullable, remarks, reader, id, scale, true);
+        return new TableColumn(name, type, precision, nullable, remarks, reader, id, scale, true, enumType);
     }
 
     /** Returns the name of this column in Calcite's row type. */
@@ -106,6 +114,9 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
 
     /** Calcite's type of this column. */
     public RelDataType type(RelDataTypeFactory types) {
+        if (enumType != null) {
+            return types.createTypeWithNullability(enumType.relType(types), nullable);
+        }
         RelDataType plain = precision <= 0
                 ? NamedType.of(types, id)
                 : id == Column.Type.DECIMAL
@@ -118,7 +129,7 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
     public Column shown(String table) {
         return hasExactTimes()
                 ? new Column(name, table, id, timeDigits(), 0, nullable, remarks)
-                : new Column(name, table, id, precision, scale, nullable, remarks);
+                : new Column(name, table, id.external(), precision, scale, nullable, remarks);
     }
 
     /**

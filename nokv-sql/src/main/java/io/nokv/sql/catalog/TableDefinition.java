@@ -2,6 +2,9 @@ package io.nokv.sql.catalog;
 
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +41,11 @@ public record TableDefinition(String name, String label, String comment, List<Ta
     public static final int MAX_COLUMNS = 1_600;
     /** The extra last column of {@link Form#NUMBERED}. */
     public static final String ROW_NUMBER = "nokv_row_number";
+
+    /** The kinds of stored definitions. A sequence of its own or a type is stored as an empty table whose only column has a reserved name. */
+    public enum Kind {
+        TABLE, SEQUENCE, TYPE
+    }
 
     /** The fate of a temporary table when a transaction commits. */
     public enum OnCommit {
@@ -113,8 +121,9 @@ public record TableDefinition(String name, String label, String comment, List<Ta
      * @param name as the catalogs show it
      * @param expression its text, with unqualified column names; it may end in a line comment
      * @param columns the positions of the columns that it reads
-     */
-    public record Check(String name, String expression, List<Integer> columns) {}
+    * @param dialect the dialect of its text; null for that of the writer, as before format 6
+    */
+    public record Check(String name, String expression, List<Integer> columns, @Nullable Dialect dialect) {}
 
     /** The ways in which a plan reads the table. Each has a schema in the planner's catalog. */
     public enum Form {
@@ -203,7 +212,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
     /** Returns the lower-case names of the indexes and sequences, which no other relation can have. */
     public List<String> otherNames() {
         return Stream.concat(indexes.stream().map(Index::name), sequences().stream().map(SequenceDefinition::name))
-                .map(each -> each.toLowerCase(Locale.ROOT)).toList();
+                .filter(_ -> kind() == Kind.TABLE).map(each -> each.toLowerCase(Locale.ROOT)).toList();
     }
 
     public boolean isTemporary() {
@@ -234,6 +243,58 @@ public record TableDefinition(String name, String label, String comment, List<Ta
                 .mapToObj(i -> new Field(i + 1, columns.get(i).name(), null, null, Identity.NONE, null)).toList();
         return new TableDefinition(name, name, "", columns, fields, List.of(), List.of(), onCommit, columns.size() + 1,
                 References.NONE, null);
+    }
+
+    /** Returns the definition that stores a sequence which no column owns. */
+    public static TableDefinition ofSequence(SequenceDefinition sequence, Column.Type type) {
+        return holding(sequence.name(), TableColumn.of(ROW_NUMBER, type, 0, 0, true), sequence);
+    }
+
+    /** Returns the definition that stores an enum type. */
+    public static TableDefinition ofEnum(EnumType type) {
+        return holding(type.name(), TableColumn.of(ROW_NUMBER, Column.Type.ENUM, 0, 0, true).withEnum(type), null);
+    }
+
+    private static TableDefinition holding(String label, TableColumn column, @Nullable SequenceDefinition sequence) {
+        return new TableDefinition(label.toLowerCase(Locale.ROOT), label, "", List.of(column),
+                List.of(new Field(1, ROW_NUMBER, null, null, Identity.NONE, sequence)), List.of(), List.of(),
+                OnCommit.PRESERVE_ROWS, 2, References.NONE, null);
+    }
+
+    public Kind kind() {
+        return !fields.getFirst().label.equals(ROW_NUMBER)
+                ? Kind.TABLE
+                : fields.getFirst().sequence != null ? Kind.SEQUENCE : Kind.TYPE;
+    }
+
+    /** Fails with 42809 for a sequence or a type. */
+    public TableDefinition requireTable() {
+        if (kind() != Kind.TABLE) {
+            throw SqlState.WRONG_OBJECT_TYPE
+                    .failure("\"" + label + "\" is a " + kind().name().toLowerCase(Locale.ROOT) + ", not a table");
+        }
+        return this;
+    }
+
+    /** Returns the position of the column that has a sequence with a lower-case name, or -1. */
+    public int columnOfSequence(String sequence) {
+        return fields.stream().map(field -> field.sequence == null ? "" : field.sequence.name()).toList()
+                .indexOf(sequence);
+    }
+
+    /** Returns the enum types of the columns. */
+    public List<EnumType> enums() {
+        return columns.stream().map(TableColumn::enumType).filter(Objects::nonNull).distinct().toList();
+    }
+
+    /** Returns the texts of the defaults and checks. */
+    public Stream<String> expressions() {
+        return Stream.concat(defaults().values().stream(), checks.stream().map(Check::expression));
+    }
+
+    public TableDefinition with(List<TableColumn> newColumns, List<Field> newFields, List<Check> newChecks) {
+        return new TableDefinition(name, label, comment, newColumns, newFields, indexes, newChecks, onCommit, nextId,
+                references, stored);
     }
 
     /** One form of a table in the planner's catalog. */

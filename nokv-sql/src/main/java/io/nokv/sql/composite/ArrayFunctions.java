@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -100,7 +101,8 @@ final class ArrayFunctions {
             return null;
         }
         Column.Type id = DataTypes.of(common).id();
-        return new Resolution(Collections.nCopies(operands.size(), resolver.type(id)), resolver.type(id.array()),
+        return new Resolution(Collections.nCopies(operands.size(), resolver.unbounded(common)),
+                resolver.arrayOf(common),
                 construct(id));
     }
 
@@ -119,10 +121,14 @@ final class ArrayFunctions {
         if (!items.stream().allMatch(each -> Coercions.isExplicit(each.id(), Coercions.baseOf(item)))) {
             return null;
         }
-        List<RelDataType> types = new ArrayList<>(List.of(resolver.type(array)));
-        items.forEach(each -> types.add(each.isUnknown() ? resolver.type(item) : resolver.typeOf(each)));
-        return new Resolution(types, resolver.type(array), (rex, type, values) -> construct(item).build(rex, type,
-                values.stream().skip(1).map(value -> Coercions.cast(rex, value, resolver.type(item))).toList()));
+        RelDataType result = resolver.unbounded(resolver.typeOf(operands.getFirst()));
+        RelDataType itemType = item == array
+                ? result
+                : resolver.unbounded(Objects.requireNonNull(result.getComponentType()));
+        List<RelDataType> types = new ArrayList<>(List.of(result));
+        items.forEach(each -> types.add(each.isUnknown() ? itemType : resolver.typeOf(each)));
+        return new Resolution(types, result, (rex, type, values) -> construct(item).build(rex, type,
+                values.stream().skip(1).map(value -> Coercions.cast(rex, value, itemType)).toList()));
     }
 
     private void subscripts() {

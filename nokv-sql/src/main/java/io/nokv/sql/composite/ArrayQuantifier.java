@@ -4,7 +4,6 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayOperations;
 import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Like;
@@ -22,7 +21,6 @@ import io.nokv.sql.typing.Rule;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
-
 import java.util.function.BiPredicate;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataType;
@@ -64,7 +62,7 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
             if (types == null) {
                 return null;
             }
-            RelDataType array = resolver.type(DataTypes.of(types.get(1)).id().array());
+            RelDataType array = resolver.arrayOf(types.get(1));
             ArrayQuantifier operator = new ArrayQuantifier(comparison, all, Dialect.exact(resolver.types()));
             return new Resolution(
                     List.of(types.get(0),

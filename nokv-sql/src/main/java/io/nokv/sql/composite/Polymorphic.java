@@ -8,6 +8,7 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
@@ -42,8 +43,11 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
             return new Slot(fixed, false);
         }
 
-        Column.Type type(Column.Type element) {
-            return fixed != null ? fixed : array ? element.array() : element;
+        RelDataType type(Resolver resolver, DataType element) {
+            if (fixed == null && element instanceof EnumType) {
+                return (array ? new ArrayType(element) : element).relType(resolver.types());
+            }
+            return resolver.type(fixed != null ? fixed : array ? element.id().array() : element.id());
         }
     }
 
@@ -78,7 +82,7 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
                 && Coercions.baseOf(result.fixed) == Column.Type.VARCHAR
                         ? DataTypes.of(Column.Type.TEXT)
                         : DataTypes.of(common);
-        List<RelDataType> wanted = parameters.stream().map(slot -> resolver.type(slot.type(element.id()))).toList();
+        List<RelDataType> wanted = parameters.stream().map(slot -> slot.type(resolver, element)).toList();
         List<RelDataType> types = new ArrayList<>(wanted);
         for (int i = 0; i < operands.size(); i++) {
             if (parameters.get(i).array && operands.get(i).id() == Column.Type.VARCHAR) {
@@ -88,7 +92,7 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
         Computed operator = new Computed(name, usesZone(element), (_, arguments) -> strict
                 ? Computed.strict(arguments, (values, frame) -> body.apply(values, element, frame))
                 : withNulls(arguments, (values, frame) -> body.apply(values, element, frame)));
-        return new Resolution(types, resolver.nullable(resolver.type(result.type(element.id())), true),
+        return new Resolution(types, resolver.nullable(result.type(resolver, element), true),
                 (rex, type, values) -> rex.makeCall(type, operator, IntStream.range(0, values.size())
                         .mapToObj(i -> parameters.get(i).array
                                 ? asArray(rex, values.get(i), wanted.get(i))

@@ -12,12 +12,14 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The indexes and constraints of a {@link TableDraft}. They refer to columns by lower-case name. */
 final class ConstraintsDraft {
@@ -32,7 +34,8 @@ final class ConstraintsDraft {
         }
     }
 
-    private record Condition(String name, String expression, List<String> columns, boolean isNew) {}
+    private record Condition(String name, String expression, List<String> columns, boolean isNew,
+            @Nullable Dialect dialect) {}
 
     /** A foreign key. Its name and columns replace those of {@code key}. */
     private record Reference(String name, List<String> columns, ForeignKey key) {}
@@ -57,7 +60,8 @@ final class ConstraintsDraft {
         table.indexes().forEach(index -> keys.add(new Key(index.id(), index.name(), names(table, index.columns()),
                 names(table, index.descending()), index.unique(), index.primary(), index.constraint())));
         table.checks().forEach(check -> conditions
-                .add(new Condition(check.name(), check.expression(), names(table, check.columns()), false)));
+                .add(new Condition(check.name(), check.expression(), names(table, check.columns()), false,
+                        check.dialect())));
     }
 
     private static List<String> names(TableDefinition table, List<Integer> positions) {
@@ -74,7 +78,8 @@ final class ConstraintsDraft {
         }
         if (like.withChecks()) {
             table.checks()
-                    .forEach(check -> copies.add(new RelationStatement.CheckSpec(check.name(), check.expression())));
+                    .forEach(check -> copies
+                            .add(new RelationStatement.CheckSpec(check.name(), check.expression(), check.dialect())));
         }
         return copies;
     }
@@ -114,7 +119,7 @@ final class ConstraintsDraft {
                         : generatedName(table + (used.size() == 1 ? "_" + used.getFirst() : ""), "_check",
                                 each -> !hasConstraint(each));
                 conditions.add(new Condition(spelling.apply(name),
-                        ExpressionText.withColumns(check.expression(), column -> column), used, true));
+                        ExpressionText.withColumns(check.expression(), column -> column), used, true, check.dialect()));
             }
         }
     }
@@ -237,7 +242,7 @@ final class ConstraintsDraft {
         references.replaceAll(
                 each -> each.name.equalsIgnoreCase(name) ? new Reference(renamed, each.columns, each.key) : each);
         conditions.replaceAll(each -> each.name.equalsIgnoreCase(name)
-                ? new Condition(renamed, each.expression, each.columns, each.isNew)
+                ? new Condition(renamed, each.expression, each.columns, each.isNew, each.dialect)
                 : each);
     }
 
@@ -254,7 +259,7 @@ final class ConstraintsDraft {
         references.replaceAll(each -> new Reference(each.name, each.columns.stream().map(rename).toList(), each.key));
         conditions.replaceAll(each -> new Condition(each.name,
                 ExpressionText.withColumns(each.expression, name -> lower(name).equals(column) ? label : name),
-                each.columns.stream().map(rename).toList(), each.isNew));
+                each.columns.stream().map(rename).toList(), each.isNew, each.dialect));
     }
 
     List<TableDefinition.Index> indexes(List<TableColumn> columns) {
@@ -274,7 +279,8 @@ final class ConstraintsDraft {
     List<TableDefinition.Check> checks(List<String> columns) {
         return conditions.stream()
                 .map(each -> new TableDefinition.Check(each.name,
-                        ExpressionText.withConstants(each.expression, each.columns), positions(each.columns, columns)))
+                        ExpressionText.withConstants(each.expression, each.columns), positions(each.columns, columns),
+                        each.dialect))
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.change.IndexBuilder;
 import io.nokv.sql.error.SqlErrors;
@@ -18,6 +19,7 @@ import io.nokv.sql.foreignkey.LinkedTables;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -168,6 +170,12 @@ final class DefinitionRun {
         return txn().tables(mount);
     }
 
+    /** Returns the stored views of the session's mount for a change. */
+    StoredViewDefinitions views() {
+        transaction.changed(1);
+        return new StoredViewDefinitions(context.namespace, txn(), context.options().mount(), 0);
+    }
+
     /** Waits for the transactions that have written to a table, and keeps later ones waiting until this one ends. The caller checks the privileges. */
     void lock(StoredTable table) {
         withLocks((execution, attempt) -> attempt.lockTable(execution,
@@ -205,7 +213,7 @@ final class DefinitionRun {
      */
     void verifyChecks(TableDefinition table, List<TableDefinition.Check> checks, String rows) {
         for (TableDefinition.Check check : checks) {
-            if (hasRow(rows, "NOT (" + check.expression() + "\n)")) {
+            if (hasRow(rows, "NOT (" + check.expression() + "\n)", check.dialect())) {
                 throw SqlState.CHECK_VIOLATION.failure("check constraint \"" + check.name() + "\" of relation \""
                         + table.label() + "\" is violated by some row").ofConstraint(table.label(), check.name());
             }
@@ -215,14 +223,14 @@ final class DefinitionRun {
     /** Fails with 23502 if one of some columns has a NULL. */
     void verifyNotNull(TableDefinition table, List<String> columns, String rows) {
         for (String column : columns) {
-            if (hasRow(rows, CopyStatement.quoted(column) + " IS NULL")) {
+            if (hasRow(rows, CopyStatement.quoted(column) + " IS NULL", null)) {
                 throw SqlState.NOT_NULL_VIOLATION.failure(
                         "column \"" + column + "\" of relation \"" + table.label() + "\" contains null values");
             }
         }
     }
 
-    private boolean hasRow(String rows, String condition) {
-        return firstRow(plans.prepare("SELECT 1 FROM " + rows + " WHERE " + condition + " LIMIT 1", List.of())) != null;
+    private boolean hasRow(String rows, String condition, @Nullable Dialect dialect) {
+        return firstRow(plans.prepareIn(dialect, "SELECT 1 FROM " + rows + " WHERE " + condition + " LIMIT 1")) != null;
     }
 }

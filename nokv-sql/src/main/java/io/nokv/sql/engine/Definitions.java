@@ -1,18 +1,24 @@
 package io.nokv.sql.engine;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.IndexDefinition;
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.SequenceOptions;
 import io.nokv.sql.catalog.StoredTables;
-import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.RelationStatement.Name;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempSequence;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** One execution of a statement about tables, views or sequences. It passes the statement to the commands for its kind of relation. */
 final class Definitions {
@@ -39,6 +45,9 @@ final class Definitions {
             case RelationStatement.CreateTable create -> create.table().temporary();
             case RelationStatement.CreateTableAs create -> create.table().temporary();
             case RelationStatement.CreateView view -> view.temporary();
+            case RelationStatement.CreateSequence sequence -> sequence.temporary();
+            case RelationStatement.OfType _,RelationStatement.GrantSequences _,RelationStatement.SetOwner _,RelationStatement.ReassignOwned _ ->
+                false;
             case RelationStatement.DropViews drop -> drop.names().stream().anyMatch(temporary::isTemporary);
             case RelationStatement.Grant _,RelationStatement.GrantCreate _ -> false;
             default -> true;
@@ -50,6 +59,22 @@ final class Definitions {
         return switch (statement) {
             case RelationStatement.CreateTable create when !create.table().temporary() ->
                 ofTables("create a table", tables -> tables.create(create));
+            case RelationStatement.OfType type ->
+                ofTables("change a type", tables -> new EnumCommands(context, plans, run, tables).apply(type));
+            case RelationStatement.CreateSequence create when !create.temporary() ->
+                ofSequences(sequences -> sequences.create(create));
+            case RelationStatement.AlterSequence alter -> alter(alter);
+            case RelationStatement.DropSequences drop -> drop(drop);
+            case RelationStatement.GrantSequences grant -> ofGrants(grants -> grants.apply(grant));
+            case RelationStatement.SetOwner set -> ofGrants(grants -> grants.apply(set));
+            case RelationStatement.ReassignOwned reassign -> ofGrants(grants -> grants.apply(reassign));
+            // pg_dump uses ALTER TABLE for the owners of views and sequences too.
+            case RelationStatement.AlterTable alter when alter.alterations().size() == 1
+                    && alter.alterations().getFirst() instanceof Alteration.SetOwner(String user)
+                    && !temporary.isTemporary(alter.name()) && alter.name().mayBeStored()
+                    && (plans.hasStoredSequence(alter.name()) || plans.hasStoredView(alter.name().name())) ->
+                apply(new RelationStatement.SetOwner(plans.hasStoredSequence(alter.name()) ? "SEQUENCE" : "VIEW",
+                        alter.name(), false, user));
             case RelationStatement.AlterTable alter ->
                 isPermanent(alter.name())
                         ? ofTables("alter a table", tables -> tables.alter(alter))
@@ -74,9 +99,7 @@ final class Definitions {
                 if (mayBeSessionLocal(statement, temporary)) {
                     changes.changeTemporary(() -> temporary.apply(statement));
                 } else {
-                    context.transaction.requireImmediate("stored views");
-                    new ViewCommands(new StoredViewDefinitions(context.namespace, context.options().mount()), plans)
-                            .apply(statement);
+                    atomically("change stored views", () -> new ViewCommands(run.views(), plans).apply(statement));
                 }
                 yield DONE;
             }
@@ -88,19 +111,68 @@ final class Definitions {
         return table != null && !table.isTemporary();
     }
 
-    private SqlResult ofTables(String action, Consumer<TableCommands> command) {
+    private SqlResult atomically(String action, Runnable steps) {
         context.transaction.requireWritable(action);
         return run.atomically(() -> {
-            command.accept(new TableCommands(context, plans, changes, run));
+            steps.run();
             return 0;
         });
     }
 
+    private SqlResult ofTables(String action, Consumer<TableCommands> command) {
+        return atomically(action, () -> command.accept(new TableCommands(context, plans, changes, run)));
+    }
+
     SqlResult ofGrants(Consumer<TableGrants> command) {
-        context.transaction.requireWritable("change privileges");
-        return run.atomically(() -> {
-            command.accept(new TableGrants(context, run));
-            return 0;
+        return atomically("change privileges", () -> command.accept(new TableGrants(context, run)));
+    }
+
+    SqlResult ofSequences(Consumer<SequenceCommands> command) {
+        return ofTables("change a sequence",
+                tables -> command.accept(new SequenceCommands(context, plans, run, tables)));
+    }
+
+    private @Nullable TempSequence temporarySequence(Name name) {
+        return name.mayBeTemporary() ? context.temporary.current().sequences().get(name.name()) : null;
+    }
+
+    private SqlResult alter(RelationStatement.AlterSequence statement) {
+        TempSequence sequence = temporarySequence(statement.name());
+        if (sequence == null) {
+            return ofSequences(sequences -> sequences.alter(statement));
+        }
+        SequenceOptions options = statement.options();
+        if (options.name() != null || options.ownedBy() != null) {
+            throw SqlState.NOT_SUPPORTED.failure("RENAME TO and OWNED BY are not supported for a temporary sequence");
+        }
+        String owner = sequence.definition().owner();
+        if (owner != null) {
+            TableDefinition table = context.temporary.current().rows(owner).table();
+            return alterTemporary(new RelationStatement.AlterTable(new Name(null, owner), false,
+                    List.of(new Alteration.AlterSequence(
+                            table.columnNames().get(table.columnOfSequence(statement.name().name())), null, options))));
+        }
+        SequenceDefinition changed = options.applyTo(sequence.definition(), Column.Type.BIGINT,
+                sequence.state().value());
+        changes.changeTemporary(() -> context.temporary.current()
+                .with(options.restarts() ? new TempSequence(changed) : sequence.as(changed)));
+        return DONE;
+    }
+
+    private SqlResult drop(RelationStatement.DropSequences statement) {
+        List<Name> permanent = statement.names().stream()
+                .filter(name -> temporarySequence(name) == null && plans.hasStoredSequence(name)).distinct().toList();
+        RelationStatement others = new RelationStatement.DropSequences(
+                statement.names().stream().filter(name -> !permanent.contains(name)).toList(), statement.ifExists(),
+                statement.cascades());
+        Runnable ofOthers = () -> changes.changeTemporary(() -> temporary.apply(others));
+        if (permanent.isEmpty()) {
+            ofOthers.run();
+            return DONE;
+        }
+        return ofSequences(sequences -> {
+            permanent.forEach(name -> sequences.drop(name, statement.cascades()));
+            ofOthers.run();
         });
     }
 

@@ -8,6 +8,7 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** The rules for the tables, columns and types that a foreign key can connect. */
@@ -77,7 +78,7 @@ final class ForeignKeyResolver {
         for (int i = 0; i < referenced.size(); i++) {
             TableColumn from = child.columns().get(key.columns().get(i));
             TableColumn to = parent.columns().get(referenced.get(i));
-            if (from.id() != to.id()
+            if ((from.id() != to.id() || !Objects.equals(from.enumType(), to.enumType()))
                     && COMPATIBLE.stream().noneMatch(group -> group.contains(from.id()) && group.contains(to.id()))) {
                 throw SqlState.DATATYPE_MISMATCH.failure("foreign key constraint \"" + key.name()
                         + "\" cannot be implemented: columns \"" + from.name() + "\" and \"" + to.name()

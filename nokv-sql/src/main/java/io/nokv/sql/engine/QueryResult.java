@@ -133,9 +133,20 @@ final class QueryResult implements SqlResult {
 
     /** Reads the rest into memory before the transaction that it reads through changes or ends. */
     void detach() {
-        if (closed || ownView != null || buffered != null) {
-            return;
+        if (!closed && ownView == null && buffered == null) {
+            buffer();
         }
+    }
+
+    /** Computes all rows of a new result now, and throws if one fails. */
+    void complete() {
+        buffer();
+        if (later != null) {
+            throw later;
+        }
+    }
+
+    private void buffer() {
         ArrayDeque<Object[]> rest = new ArrayDeque<>();
         kept = execution.memory().newBudget();
         execution.cancellation().resumeTimer();

@@ -19,6 +19,7 @@ import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.exec.tree.PublishingTransaction;
 import io.nokv.sql.lock.StatementLocks;
+import io.nokv.sql.pgcatalog.AssignedSequences;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
@@ -48,6 +49,8 @@ final class SessionContext {
     private @Nullable ShortAttempt shortAttempt;
     /** The permanent tables of the running statement, or null. */
     private @Nullable TableUses uses;
+    /** The collector of the running statement's calls of setval, or null. */
+    private @Nullable AssignedSequences assigned;
     private boolean forbidsStaleReads;
     private SearchPath searchPath = SearchPath.SHARED;
     private @Nullable String parsedSearchPath;
@@ -120,6 +123,16 @@ final class SessionContext {
         }
     }
 
+    /** Runs a query that may call setval for permanent sequences. */
+    <T> T assigning(AssignedSequences sequences, Supplier<T> query) {
+        assigned = sequences;
+        try {
+            return query.get();
+        } finally {
+            assigned = null;
+        }
+    }
+
     /** Runs a query that is part of another statement, and returns its first row or null. */
     Object @Nullable [] firstRow(Prepared query, Object[] parameters, NamespaceView view, long statementId,
             long timeoutMillis) {
@@ -146,7 +159,8 @@ final class SessionContext {
 
     /** Returns the permanent tables that the session sees. */
     List<TableDefinition> tables() {
-        return read(view -> StoredTables.all(view, options.mount()));
+        return read(view -> StoredTables.all(view, options.mount())).stream()
+                .filter(table -> table.kind() == TableDefinition.Kind.TABLE).toList();
     }
 
     /** Starts the execution of a plan. The caller ends it through {@link #active}. */
@@ -159,6 +173,9 @@ final class SessionContext {
         }
         Execution execution = new Execution(namespace, view, engine.ports(),
                 terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
+        if (assigned != null) {
+            assigned.attachTo(execution);
+        }
         if (run.locks() != null) {
             run.locks().attachTo(execution);
         }

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -37,6 +38,7 @@ import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.pgcatalog.AssignedSequences;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempSchema;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,8 @@ final class SessionExecutor implements SqlExecutor {
 
     /** The beginnings of the SQLSTATEs of cancellations, lock timeouts and deadlocks, after which a batch is not run again. */
     private static final List<String> NOT_REPEATED_STATES = List.of("57", "55P03", "40P01");
+
+    private static final Pattern SETVAL = Pattern.compile("setval", Pattern.CASE_INSENSITIVE);
 
     private final NokvSqlEngine engine;
     private final LocalNamespace namespace;
@@ -116,9 +121,9 @@ final class SessionExecutor implements SqlExecutor {
                         Definitions.mayBeSessionLocal(statement, tempCommands));
             case null,
                     default ->
-                isPostgresMode && declared.isEmpty()
+                isPostgresMode && declared.isEmpty() && !SessionPlans.requestsKeys(sql)
                         ? LiteralStatement.prepare(sql, plans)
-                        : plans.prepareStatement(sql, declared);
+                        : plans.withGeneratedKeys(plans.prepareStatement(sql, declared));
         };
     }
 
@@ -247,6 +252,10 @@ final class SessionExecutor implements SqlExecutor {
         PlannedStatement plan = prepared.plan();
         Run run = new Run(transaction.inBlock() ? plan.inBlock() : plan, bind(parameters, plan), statementId, maxRows,
                 timeoutMillis);
+        if (plan.isVolatile() && !plan.changes() && !plan.locks() && !plan.claims()
+                && SETVAL.matcher(plan.sql()).find()) {
+            return queryWithSetval(run);
+        }
         return OutageWait.appliesTo(context, run)
                 ? OutageWait.run(context, run, each -> run(prepared, each))
                 : run(prepared, run);
@@ -281,6 +290,25 @@ final class SessionExecutor implements SqlExecutor {
                 () -> plan.changes()
                         ? changes.change(run)
                         : plan.locks() || plan.claims() ? changes.lockingQuery(run) : query(run));
+    }
+
+    /** Runs a query to its end, and then stores the sequences that it has set. */
+    private SqlResult queryWithSetval(Run run) {
+        WaitFree.refuse();
+        AssignedSequences assigned = new AssignedSequences();
+        QueryResult result = (QueryResult) context.assigning(assigned, () -> run(run));
+        try {
+            result.complete();
+            if (!assigned.byName().isEmpty()) {
+                StatementTime.limit(engine.ports().clock(), run.timeoutMillis(),
+                        () -> definitions(run.statementId(), run.timeoutMillis())
+                                .ofSequences(sequences -> assigned.byName().forEach(sequences::set)));
+            }
+            return result;
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            result.close();
+            throw e;
+        }
     }
 
     private SqlResult query(Run run) {

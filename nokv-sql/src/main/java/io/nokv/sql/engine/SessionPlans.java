@@ -2,27 +2,36 @@ package io.nokv.sql.engine;
 
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.SearchPath;
+import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.relation.TableUses;
+import io.nokv.sql.temp.TempSequence;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
+import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -110,12 +119,69 @@ final class SessionPlans {
         TableDefinition.Stored stored = name.mayBeStored() && !searchPath().hidesTable(name.schema(), name.name())
                 ? unbound.table(new TableUses.Reference(name.name(), null))
                 : null;
-        return stored == null ? null : DefinitionCodec.decode(stored.mount(), stored.table());
+        return stored == null ? null : DefinitionCodec.decode(stored.mount(), stored.table()).requireTable();
+    }
+
+    boolean hasStoredSequence(RelationStatement.Name name) {
+        return name.mayBeStored() && unbound.hasSequence(name.name());
+    }
+
+    /** Returns the enum type with a name, or null. */
+    @Nullable
+    EnumType enumType(String name) {
+        return new StatementRelations(TempDefinitions.NONE, unbound).enumType(name);
+    }
+
+    /** Returns the state of a column's sequence. */
+    SequenceDefinition.Position position(TableDefinition table, int column) {
+        if (!table.isTemporary()) {
+            return context.read(view -> StoredTables.position(view, table, column));
+        }
+        TempSequence.State state = Objects.requireNonNull(temporary.current().sequences()
+                .get(Objects.requireNonNull(table.fields().get(column).sequence()).name())).state();
+        return new SequenceDefinition.Position(state.value(), state.isCalled());
+    }
+
+    ZoneId zone() {
+        return context.state().zone();
+    }
+
+    /** Returns the dialect to record with a new check, or null while the stored format has no place for it. */
+    @Nullable
+    Dialect dialectOfChecks(boolean isTemporary) {
+        return isTemporary || context.transaction.begin().tables(unbound.mount()).hasFormat(6)
+                ? context.dialect()
+                : null;
+    }
+
+    /** Plans a query without parameters in a dialect, or in the session's if that is null. */
+    Prepared prepareIn(@Nullable Dialect dialect, String sql) {
+        return plan(sql, List.of(), dialect == null ? context.dialect() : dialect, temporary.current().definitions(),
+                unbound);
     }
 
     /** Plans a statement of the client. */
     Prepared prepareStatement(String sql, List<Column.Type> declared) {
         return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound(true));
+    }
+
+    static boolean requestsKeys(@Nullable String sql) {
+        return sql != null && sql.endsWith(SqlLexer.GENERATED_KEYS);
+    }
+
+    /** Adds RETURNING to an INSERT that requests its generated keys, if the table has any and the user may read them. */
+    Prepared withGeneratedKeys(Prepared insert) {
+        Change change = requestsKeys(insert.sql()) ? insert.plan().change() : null;
+        TableDefinition table = change == null ? null : change.definition();
+        if (table == null || table.sequences().isEmpty()
+                || !(table.isTemporary()
+                        || context.read(view -> (view.tables(unbound.mount()).privileges(TableCommands.storage(table))
+                                & StoredTable.SELECT) != 0))) {
+            return insert;
+        }
+        return prepare(table.fields().stream().filter(field -> field.sequence() != null)
+                .map(field -> CopyStatement.quoted(field.label()))
+                .collect(Collectors.joining(", ", insert.sql() + " RETURNING ", "")), insert.declared());
     }
 
     /** Plans a query that is part of the running statement. */
@@ -144,10 +210,10 @@ final class SessionPlans {
     }
 
     /** Plans a statement over a table that does not exist yet, to find its errors. */
-    void validate(String sql, TableDefinition table) {
+    Prepared validate(String sql, TableDefinition table, @Nullable Dialect dialect) {
         try {
-            plan(sql, List.of(), context.dialect(), new TempDefinitions(Map.of(table.name(), table), Map.of()),
-                    StoredRelations.NONE);
+            return plan(sql, List.of(), dialect == null ? context.dialect() : dialect,
+                    new TempDefinitions(Map.of(table.name(), table), Map.of()), unbound);
         } catch (SqlFailure e) {
             // The position and the clause belong to a text that the client has not written.
             throw new SqlFailure(e.sqlState(), e.reason(), e.message(true, false).replace(" WHERE", " CHECK"), e);

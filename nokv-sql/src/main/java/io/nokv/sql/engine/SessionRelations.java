@@ -59,6 +59,11 @@ final class SessionRelations implements StoredRelations {
         }
     }
 
+    @Override
+    public boolean hasSequence(String name) {
+        return context.read(view -> StoredTables.ofSequence(view, mount(), name) != null);
+    }
+
     private TableDefinition.@Nullable Stored find(NamespaceView view, String name) {
         StoredTable table = StoredTables.find(view, mount(), name);
         return table == null ? null : new TableDefinition.Stored(mount(), table);

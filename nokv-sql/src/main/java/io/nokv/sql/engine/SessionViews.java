@@ -13,7 +13,9 @@ record SessionViews(SessionContext context) {
     StoredViewDefinitions definitions() {
         return context.pin.isSet() && usesPinned()
                 ? pinned()
-                : new StoredViewDefinitions(context.namespace, context.options().mount());
+                : new StoredViewDefinitions(context.namespace,
+                        context.transaction.isDirty() ? context.transaction.ifBegun() : null, context.options().mount(),
+                        0);
     }
 
     private boolean usesPinned() {
@@ -22,7 +24,7 @@ record SessionViews(SessionContext context) {
 
     private StoredViewDefinitions pinned() {
         String mount = context.options().mount();
-        return new StoredViewDefinitions(context.namespace, mount,
+        return new StoredViewDefinitions(context.namespace, null, mount,
                 context.pin.version(context.namespace, mount, context.engine.ports().clock()));
     }
 

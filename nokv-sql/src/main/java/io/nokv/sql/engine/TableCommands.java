@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,14 +43,14 @@ final class TableCommands {
     }
 
     /** Tables, views, indexes and sequences share their names. Those that are hidden from the user are found when the table is stored. */
-    private boolean isTaken(String name) {
+    boolean isTaken(String name) {
         return plans.searchPath().hidesTable(null, name) || run.txn().tables(mount).find(name) != null
                 || run.txn().tables(mount).findByOtherName(name) != null || plans.hasStoredView(name)
                 || IndexDefinition.of(run.txn(), mount).stream().anyMatch(index -> index.name().equalsIgnoreCase(name));
     }
 
     /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
-    private boolean isNew(String name, boolean ifNotExists) {
+    boolean isNew(String name, boolean ifNotExists) {
         if (ifNotExists && plans.searchPath().hidesTable(null, name)) {
             // The client would go on to use the built-in table as its own.
             throw ConstraintsDraft.taken(name)
@@ -81,7 +82,7 @@ final class TableCommands {
         return statement.withData() ? changes.fill(run.locking(query.plan(), parameters), run.txn(), table, true) : 0;
     }
 
-    private TableDefinition create(TableDefinition table) {
+    TableDefinition create(TableDefinition table) {
         ForeignKeyChanges keys = new ForeignKeyChanges(run, mount);
         TableDefinition created = defined(
                 run.writer(mount).create(stored(keys.redefine(null, table, Set.of(), false), null, false, Set.of())));
@@ -137,6 +138,7 @@ final class TableCommands {
         if (DefinitionCodec.needsFormat6(definition)) {
             writer.requireFormat(6, "the definition of table " + table.name());
         }
+        EnumCommands.dependOnTypes(writer, table, id);
         // The storage sets the version, the owner and the grants.
         return new StoredTable(id, table.name(), 0, Principals.NO_ID, List.of(), spaces, counters, table.otherNames(),
                 definition);
@@ -154,13 +156,13 @@ final class TableCommands {
         return locked(table, privileges);
     }
 
-    private TableDefinition locked(StoredTable table, int privileges) {
+    TableDefinition locked(StoredTable table, int privileges) {
         run.txn().tables(mount).require(table, privileges);
         run.lock(table);
         return defined(table);
     }
 
-    private static StoredTable storage(TableDefinition table) {
+    static StoredTable storage(TableDefinition table) {
         return Objects.requireNonNull(table.stored()).table();
     }
 
@@ -307,6 +309,7 @@ final class TableCommands {
             }
             plans.requirePrivileges(rows);
             TableDefinition table = defined(run.writer(mount).alter(stored(wanted, old, false, draft.restarted())));
+            skipFirstValues(table, draft.called());
             changes.fill(run.of(rows.plan(), new Object[0]), run.txn(), table, true);
             run.verifyChecks(table, checks, TableDraft.qualified(table));
             keys.finish(this::withRowsOf);
@@ -317,11 +320,33 @@ final class TableCommands {
         run.verifyNotNull(wanted, draft.unverifiedColumns(), rows);
         run.verifyChecks(wanted, checks, rows);
         TableDefinition table = defined(run.writer(mount).alter(stored(wanted, old, true, draft.restarted())));
+        skipFirstValues(table, draft.called());
         table.secondaryIndexes().stream().filter(index -> index.id() >= old.nextId())
                 .forEach(index -> run.buildIndex(table, index));
         keys.buildGuards(old, table);
         keys.finish(this::withRowsOf);
         return table;
+    }
+
+    /** Changes the definition of a locked table. */
+    TableDefinition alter(TableDefinition old, Consumer<TableDraft> change) {
+        TableDraft draft = TableDraft.of(old, plans, this::isTaken);
+        change.accept(draft);
+        return redefine(old, draft);
+    }
+
+    /** Replaces the definition of a locked sequence or type. */
+    TableDefinition replace(TableDefinition old, TableDefinition changed, Set<Integer> restarted) {
+        return defined(run.writer(mount).alter(stored(changed, old, true, restarted)));
+    }
+
+    /** Uses up the first value of the new counters of the columns with these IDs. */
+    void skipFirstValues(TableDefinition table, Set<Integer> ids) {
+        for (int i = 0; i < table.fields().size(); i++) {
+            if (table.fields().get(i).sequence() != null && ids.contains(table.fields().get(i).id())) {
+                run.writer(mount).nextValues(storage(table), table.counterOf(i), 1);
+            }
+        }
     }
 
     private static int keyId(TableDefinition table) {

@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.SequenceOptions;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Identity;
@@ -13,6 +14,7 @@ import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,9 @@ final class TableDraft {
         boolean isFilled;
         /** Whether the existing rows lack the column, and must get its default. */
         boolean needsDefault;
+        /** Reads the state of the sequence. Null if the draft has created or restarted it. */
+        @Nullable
+        Supplier<SequenceDefinition.Position> position;
 
         Field(int id, String label, TableColumn column) {
             this.id = id;
@@ -58,7 +64,11 @@ final class TableDraft {
         }
 
         void setColumn(Column.Type type, int precision, int scale, boolean nullable) {
+            EnumType labels = column.enumType();
             column = TableColumn.of(lower(label), type, precision, scale, nullable).withRemarks(column.remarks());
+            if (type == Column.Type.ENUM) {
+                column = column.withEnum(labels);
+            }
         }
 
         void setNullable(boolean nullable) {
@@ -75,6 +85,7 @@ final class TableDraft {
     private final List<RelationStatement.Constraint> added = new ArrayList<>();
     private final List<String> newDefaults = new ArrayList<>();
     private final Set<Integer> restarted = new HashSet<>();
+    private final Set<Integer> called = new HashSet<>();
     private String label;
     private String comment = "";
     private int nextId = 1;
@@ -106,6 +117,8 @@ final class TableDraft {
             field.missing = old.missing();
             field.identity = old.identity();
             field.sequence = old.sequence();
+            int column = i;
+            field.position = () -> plans.position(table, column);
             field.source = CopyStatement.quoted(old.label());
             field.isFilled = !field.column.nullable();
             draft.fields.add(field);
@@ -142,7 +155,8 @@ final class TableDraft {
     /** Adds the columns of a query, without lengths and constraints. {@code names} rename the first ones. */
     void addResult(List<Column> result, List<String> names) {
         for (Column column : renamed(result, names)) {
-            addField(column.label(), column).setColumn(storable(column), 0,
+            Field field = addField(column.label(), column);
+            field.setColumn(field.column.id(), 0,
                     plans.columnRules().scale(column.type(), 0, ""), true);
         }
     }
@@ -246,6 +260,14 @@ final class TableDraft {
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
         field.setColumn(storable(type), bounded ? type.precision() : 0,
                 plans.columnRules().scale(type.type(), type.scale(), declared), field.column.nullable());
+        EnumType labels = type.enumName().isEmpty() ? null : plans.enumType(type.enumName());
+        if (labels != null && type.type().element() != null) {
+            throw SqlState.NOT_SUPPORTED.failure("a table cannot store an array of enum " + labels.name())
+                    .withHint("use text[]");
+        }
+        if (labels != null) {
+            field.column = field.column.withEnum(labels);
+        }
     }
 
     private static Column.Type storable(Column column) {
@@ -266,11 +288,66 @@ final class TableDraft {
         field.initial = SequenceFunctions.nextValueOf(name, temporary);
     }
 
+    private void addSequence(Field field, SequenceOptions options) {
+        SequenceDefinition sequence = options.create("", field.column.id());
+        addSequence(field, sequence);
+        if (options.name() != null) {
+            setSequence(field.label, new SequenceChange(sequence, true, false));
+        }
+    }
+
+    /** Gives a column a sequence, or changes the one that it has. */
+    void setSequence(String column, SequenceChange change) {
+        Field field = require(column);
+        String name = change.definition().name();
+        SequenceDefinition old = field.sequence;
+        if (old == null || !old.name().equals(name)) {
+            if (!isFree(name)) {
+                throw ConstraintsDraft.taken(name);
+            }
+            if (SequenceFunctions.drawnBy(field.initial) != null) {
+                field.initial = SequenceFunctions.nextValueOf(name, temporary);
+            }
+        }
+        field.sequence = change.definition();
+        // A temporary sequence has no counter, and continues from its last value.
+        if (change.restarts() && !(temporary && change.isCalled())) {
+            field.position = null;
+            restarted.add(field.id);
+            called.remove(field.id);
+            if (change.isCalled()) {
+                called.add(field.id);
+            }
+        }
+    }
+
+    /** Drops the sequence of a serial column, and the default that draws from it. */
+    void dropSequence(String column) {
+        Field field = require(column);
+        field.sequence = null;
+        field.initial = SequenceFunctions.drawnBy(field.initial) == null ? field.initial : null;
+    }
+
     private void setDefault(Field field, @Nullable String expression) {
-        if (expression != null && !temporary) {
+        String drawn = temporary ? null : SequenceFunctions.drawnBy(expression);
+        if (drawn != null && (field.sequence == null || !field.sequence.name().equals(drawn))) {
+            throw SqlState.NOT_SUPPORTED.failure("a default can call nextval only for the sequence of its own column")
+                    .withHint("use an identity column, or run ALTER SEQUENCE ... OWNED BY before SET DEFAULT");
+        }
+        if (expression == null || drawn != null) {
+            field.initial = drawn == null ? null : SequenceFunctions.nextValueOf(drawn, false);
+            return;
+        }
+        if (!temporary) {
             StatementRelations.requireSelfContained(expression, "a DEFAULT expression");
         }
-        field.initial = expression == null ? null : ExpressionText.withConstants(expression, List.of());
+        String type = switch (field.column.id()) {
+            case TIMESTAMP -> "timestamptz";
+            case TIMESTAMP_ARRAY -> "timestamptz[]";
+            default -> "text";
+        };
+        field.initial = TimeLiterals.withOffsets(ExpressionText.withConstants(expression, List.of()), plans.zone(),
+                probe -> plans.prepare("SELECT " + cast(probe, type), List.of()));
     }
 
     /** A line break ends a comment in the expression. */
@@ -329,7 +406,8 @@ final class TableDraft {
                 newDefaults.add(field.label);
             }
             case Alteration.SetType set -> changeType(require(set.column()), set);
-            case Alteration.Restart restart -> restart(require(restart.column()), restart.value());
+            case Alteration.AlterSequence alter -> alterSequence(require(alter.column()), alter);
+            case Alteration.AddIdentity add -> addIdentity(require(add.column()), add);
             case Alteration.DropIdentity drop -> dropIdentity(require(drop.column()), drop.ifExists());
             case Alteration.SetComment(String column, String text) -> {
                 if (column == null) {
@@ -399,24 +477,57 @@ final class TableDraft {
                         || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
         convertsRows |= set.using() != null || !keepsValues || now.hasExactTimes() != old.hasExactTimes()
                 || now.timeDigits() < old.timeDigits();
+        if (!Objects.equals(old.enumType(), now.enumType())) {
+            convertsRows = true;
+            if (field.initial != null) {
+                newDefaults.add(field.label);
+            }
+        }
         field.source = converted(Objects.requireNonNullElse(set.using(), field.source), set.type(), now.id());
         SequenceDefinition sequence = field.sequence;
-        if (sequence != null && field.identity != Identity.NONE) {
+        if (sequence != null && (field.identity != Identity.NONE || (SequenceDefinition.TYPES.contains(old.id())
+                && SequenceDefinition.TYPES.indexOf(now.id()) > SequenceDefinition.TYPES.indexOf(old.id())))) {
             field.sequence = sequence.convertedTo(old.id(), now.id());
         }
     }
 
-    private void restart(Field field, @Nullable Long value) {
-        if (field.sequence == null) {
+    private void alterSequence(Field field, Alteration.AlterSequence alter) {
+        SequenceDefinition old = field.sequence;
+        if (old == null || (alter.identity() != null && field.identity == Identity.NONE)) {
             throw notIdentity(field);
         }
-        field.sequence = field.sequence.restartedAt(value == null ? field.sequence.start() : value);
+        field.identity = Objects.requireNonNullElse(alter.identity(), field.identity);
+        setSequence(field.label,
+                SequenceChange.of(old, field.column.id(), alter.options(),
+                        field.position != null
+                                ? field.position.get()
+                                : new SequenceDefinition.Position(old.first(), called.contains(field.id))));
+    }
+
+    private void addIdentity(Field field, Alteration.AddIdentity add) {
+        if (field.column.nullable() || field.initial != null || field.sequence != null) {
+            throw SqlState.WRONG_OBJECT_STATE.failure("column \"" + field.label + "\" of relation \"" + label
+                    + "\" must be NOT NULL, and have neither a default nor a sequence, to become an identity column");
+        }
+        field.identity = add.identity();
+        field.position = null;
+        addSequence(field, add.options());
         restarted.add(field.id);
     }
 
     /** Restarts all sequences, for TRUNCATE. */
     void restartAll() {
-        fields.stream().filter(field -> field.sequence != null).forEach(field -> restart(field, null));
+        for (Field field : fields) {
+            if (field.sequence != null) {
+                setSequence(field.label,
+                        new SequenceChange(field.sequence.restartedAt(field.sequence.start()), true, false));
+            }
+        }
+    }
+
+    /** Returns the IDs of the columns whose restarted sequences skip their first value. */
+    Set<Integer> called() {
+        return called;
     }
 
     private void dropIdentity(Field field, boolean ifExists) {
@@ -525,10 +636,20 @@ final class TableDraft {
                 constraints.references(names), null);
         String alone = qualified(table);
         unverifiedChecks(table).forEach(
-                check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table));
+                check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table,
+                        check.dialect()));
         newDefaults.stream().filter(column -> !temporary && find(column) != null).forEach(
                 column -> plans.validate("UPDATE " + alone + " SET " + CopyStatement.quoted(column) + " = DEFAULT",
-                        table));
-        return table;
+                        table, null));
+        return table.with(columns, table.fields(), table.checks().stream()
+                .map(check -> constraints.isNew(check.name()) && check.dialect() == null ? pinned(check, table) : check)
+                .toList());
+    }
+
+    /** Returns a new check in a form that means the same in every session. */
+    private TableDefinition.Check pinned(TableDefinition.Check check, TableDefinition table) {
+        return new TableDefinition.Check(check.name(), TimeLiterals.withOffsets(check.expression(), plans.zone(),
+                probe -> plans.validate("SELECT 1 FROM " + qualified(table) + " WHERE (" + probe + "\n)", table, null)),
+                check.columns(), plans.dialectOfChecks(temporary));
     }
 }

@@ -7,6 +7,9 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import java.util.ArrayList;
@@ -26,7 +29,9 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         String mount = context.options().mount();
         TableReader reader = run.txn().tables(mount);
         List<StoredTable> tables = statement.names().isEmpty()
-                ? reader.list()
+                ? reader.list().stream()
+                        .filter(table -> DefinitionCodec.decode(mount, table).kind() == TableDefinition.Kind.TABLE)
+                        .toList()
                 : statement.names().stream().map(name -> table(reader, name)).toList();
         // Only an owner may learn which users exist.
         tables.forEach(table -> reader.require(table, StoredTable.OWN));
@@ -50,9 +55,10 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         }
     }
 
-    private static StoredTable table(TableReader reader, RelationStatement.Name name) {
+    private StoredTable table(TableReader reader, RelationStatement.Name name) {
         StoredTable table = name.mayBeStored() ? reader.find(name.name()) : null;
-        if (table == null) {
+        if (table == null
+                || DefinitionCodec.decode(context.options().mount(), table).kind() != TableDefinition.Kind.TABLE) {
             throw SqlState.UNDEFINED_TABLE.failure("table \"" + name.name() + "\" does not exist")
                     .withHint("grant privileges on views in a statement of their own");
         }
@@ -107,13 +113,81 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         }
     }
 
+    void apply(RelationStatement.GrantSequences statement) {
+        String mount = context.options().mount();
+        RelationStatement.Grant grant = statement.grant();
+        for (RelationStatement.Name name : grant.names()) {
+            TableDefinition holder = SequenceCommands.holder(run.txn(), mount, name);
+            run.txn().tables(mount).require(TableCommands.storage(holder), StoredTable.OWN);
+            List<Long> grantees = grantees(grant.users());
+            String problem = "sequence " + name.name() + " has the privileges of table " + holder.name();
+            if (holder.kind() == TableDefinition.Kind.SEQUENCE) {
+                change(mount, TableCommands.storage(holder), grantees, grant.privileges(), grant.grant());
+            } else if (grant.grant()) {
+                context.state().warn("no privileges were granted, because " + problem);
+            } else {
+                throw SqlState.NOT_SUPPORTED.failure(problem).withHint("revoke them on the table");
+            }
+        }
+    }
+
+    void apply(RelationStatement.SetOwner statement) {
+        String mount = context.options().mount();
+        String name = statement.name().name();
+        TableDefinition holder = switch (statement.kind()) {
+            case "TYPE" -> EnumCommands.require(run.txn(), mount, statement.name());
+            case "SEQUENCE" -> StoredTables.ofSequence(run.txn(), mount, name);
+            default -> null;
+        };
+        if (!statement.name().mayBeStored()
+                || (statement.kind().equals("VIEW") ? run.views().find(name) == null : holder == null)) {
+            if (!statement.ifExists()) {
+                throw SqlState.UNDEFINED_TABLE
+                        .failure(TableDraft.lower(statement.kind()) + " \"" + name + "\" does not exist");
+            }
+        } else if (holder == null) {
+            run.views().store().requireOwner(mount, name);
+            run.views().store().setOwner(mount, name, ownerId(statement.user()));
+        } else {
+            StoredTable table = TableCommands.storage(holder);
+            run.txn().tables(mount).require(table, StoredTable.OWN);
+            if (holder.kind() == TableDefinition.Kind.TABLE && table.owner() != ownerId(statement.user())) {
+                throw SqlState.NOT_SUPPORTED.failure("cannot change owner of sequence \"" + name + "\"")
+                        .withHint("change the owner of table " + table.name());
+            }
+            setOwner(table, statement.user());
+        }
+    }
+
+    void apply(RelationStatement.ReassignOwned statement) {
+        if (!context.administers.getAsBoolean()) {
+            throw SqlState.NOT_PERMITTED.failure("only a superuser may run REASSIGN OWNED")
+                    .withHint("use ALTER ... OWNER TO for each object");
+        }
+        String mount = context.options().mount();
+        List<Long> previous = statement.users().stream().map(this::id).toList();
+        long owner = ownerId(statement.newOwner());
+        run.txn().tables(mount).list().stream().filter(table -> previous.contains(table.owner()))
+                .forEach(table -> run.writer(mount).setAccess(table, owner, table.grants()));
+        StoredViews views = run.views().store();
+        views.list(mount).stream().filter(view -> previous.contains(view.owner()))
+                .forEach(view -> views.setOwner(mount, view.name(), owner));
+    }
+
     /** @param user null for the session's user */
     void setOwner(StoredTable table, @Nullable String user) {
-        String name = user != null
-                ? user
-                : Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
-        run.writer(context.options().mount()).setAccess(table, name.isEmpty() ? Principals.NO_ID : id(name),
-                table.grants());
+        run.writer(context.options().mount()).setAccess(table, ownerId(user), table.grants());
+    }
+
+    /** Accepts the two roles that only the catalogs have, because dumps name them: nokv, and the client of a server without users. */
+    private long ownerId(@Nullable String user) {
+        String own = Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
+        if (user == null) {
+            return own.isEmpty() ? Principals.NO_ID : id(own);
+        }
+        return user.equals("nokv") || (own.isEmpty() && user.equals(context.options().user()))
+                ? context.namespace.users().idOf(user)
+                : id(user);
     }
 
     private List<Long> grantees(List<String> users) {

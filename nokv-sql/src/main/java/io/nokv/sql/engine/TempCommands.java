@@ -36,16 +36,16 @@ final class TempCommands {
             case RelationStatement.DropTables drop -> drop(drop);
             case RelationStatement.DropViews drop -> drop(drop);
             case RelationStatement.Truncate truncate -> truncate(truncate);
-            case RelationStatement.CreateSequence sequence ->
-                isNew(sequence.definition().name(), sequence.ifNotExists())
-                        ? tables.current().with(new TempSequence(sequence.definition()))
-                        : tables.current();
+            case RelationStatement.CreateSequence sequence -> isNew(sequence.name(), sequence.ifNotExists())
+                    ? tables.current()
+                            .with(new TempSequence(sequence.options().create(sequence.name(), Column.Type.BIGINT)))
+                    : tables.current();
             case RelationStatement.DropSequences drop -> drop(drop);
             case RelationStatement.Analyze analyze -> {
                 analyze.queries().forEach(query -> plans.prepare(query, List.of()));
                 yield tables.current();
             }
-            case RelationStatement.CreateTableAs _,RelationStatement.AlterTable _,RelationStatement.Grant _,RelationStatement.GrantCreate _ ->
+            default ->
                 throw new AssertionError(statement);
         };
     }

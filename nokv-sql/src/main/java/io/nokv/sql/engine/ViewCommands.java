@@ -10,10 +10,10 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import java.util.List;
 
-/** The execution of statements about stored views. Each takes effect at once. */
+/** The execution of statements about stored views. Each runs inside {@link DefinitionRun#atomically}. */
 record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
     void apply(RelationStatement statement) {
-        StoredViews store = views.namespace().storedViews();
+        StoredViews store = views.store();
         switch (statement) {
             case RelationStatement.CreateView view -> create(view);
             case RelationStatement.DropViews drop ->
@@ -45,7 +45,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
     private List<String> owned(List<RelationStatement.Name> names, boolean optional) {
         List<String> found = names.stream().filter(name -> exists(name, optional)).map(RelationStatement.Name::name)
                 .distinct().toList();
-        found.forEach(name -> views.namespace().storedViews().requireOwner(views.mount(), name));
+        found.forEach(name -> views.store().requireOwner(views.mount(), name));
         return found;
     }
 

@@ -9,6 +9,8 @@ import io.nokv.sql.json.JsonValue;
 import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
+import io.nokv.sql.type.EnumValue;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
 import java.lang.ref.WeakReference;
@@ -161,8 +163,15 @@ public final class Casts {
                     : (value, zone) -> fitText((String) text.of(value, zone), to.getPrecision(),
                             to.getSqlTypeName() == SqlTypeName.CHAR);
         }
+        if (target instanceof EnumType labels && !SqlTypeUtil.inCharFamily(from)) {
+            return toEnum(source, labels);
+        }
         if (SqlTypeUtil.isDecimal(to) && to.getPrecision() > 0) {
             return (value, _) -> fitDecimal(toDecimal(value), to.getPrecision(), to.getScale());
+        }
+        if (SqlTypeUtil.inCharFamily(from) && target instanceof EnumType) {
+            // RETURNING passes the columns of joined tables as parameters, so the value may be an EnumValue already.
+            return (value, zone) -> value instanceof EnumValue ? value : target.parse((String) value, zone);
         }
         if (SqlTypeUtil.inCharFamily(from)) {
             return target.id() == Column.Type.VARBINARY
@@ -175,6 +184,19 @@ public final class Casts {
             return (value, zone) -> ((ArrayValue) value).map(elementType, each -> element.of(each, zone));
         }
         return source.id() == target.id() ? (value, _) -> value : between(source, target, to);
+    }
+
+    /** Converts between the versions of one enum type by label. */
+    private static Cast toEnum(DataType source, EnumType target) {
+        if (source instanceof EnumType labels) {
+            if (labels.equals(target) || target.equals(EnumType.ANY)) {
+                return (value, _) -> value;
+            }
+            if (labels.equals(EnumType.ANY) || labels.name().equalsIgnoreCase(target.name())) {
+                return (value, zone) -> target.parse(value.toString(), zone);
+            }
+        }
+        throw EnumType.mismatch();
     }
 
     private static Cast between(DataType source, DataType target, RelDataType to) {

@@ -10,6 +10,7 @@ import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.json.JsonType;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.IntervalType;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.ObjectNameType;
@@ -53,6 +54,7 @@ public final class DataTypes {
         add(JsonType.JSONB);
         add(new VectorType(Column.Type.INT2VECTOR, 22, new ArrayType(of(Column.Type.SMALLINT))));
         add(new VectorType(Column.Type.OIDVECTOR, 30, new ArrayType(of(Column.Type.OID))));
+        add(EnumType.ANY);
         for (Column.Type id : Column.Type.values()) {
             if (id.isObjectName()) {
                 add(new ObjectNameType(id, PostgresType.of(id).oid()));
@@ -84,6 +86,10 @@ public final class DataTypes {
 
     /** Returns the type of a planner type's values, or fails with 0A000 if they cannot leave the planner. */
     public static DataType of(RelDataType type) {
+        EnumType labels = EnumType.of(type);
+        if (labels != null) {
+            return type.getComponentType() == null ? labels : new ArrayType(labels);
+        }
         Column.Type id = NamedType.idOf(type);
         if (id == null) {
             throw SqlState.NOT_SUPPORTED.failure((type.isStruct()

@@ -10,6 +10,7 @@ import io.nokv.sql.json.JsonValue;
 import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.json.JsonbTrees;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.EnumValue;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.ObjectNameType;
 import io.nokv.sql.type.RowValue;
@@ -60,6 +61,7 @@ public final class ValueCodec {
     private static final int JSONB_TREE = 15;
     private static final int UUID = 16;
     private static final int RECORD = 17;
+    private static final int ENUM = 24;
 
     private static final BitSet NO_FIELDS = new BitSet();
 
@@ -141,6 +143,8 @@ public final class ValueCodec {
             case Interval interval -> out.u8(INTERVAL).signedVarint(interval.months()).signedVarint(interval.days())
                     .signedVarint(interval.micros());
             case Uuid uuid -> out.u8(UUID).u64(uuid.high()).u64(uuid.low());
+            case EnumValue each ->
+                writeText(out.u8(ENUM).u64(each.fingerprint()).signedVarint(each.rank()), each.label());
             case RowValue row -> {
                 out.u8(RECORD).varint(row.fields().size());
                 for (RowValue.Field field : row.fields()) {
@@ -203,6 +207,7 @@ public final class ValueCodec {
             case ROW -> readRow(in);
             case INTERVAL -> new Interval((int) in.signedVarint(), (int) in.signedVarint(), in.signedVarint());
             case UUID -> new Uuid(in.u64(), in.u64());
+            case ENUM -> new EnumValue(in.u64(), in.signedVarint(), readText(in));
             case RECORD -> readRecord(in);
             case ARRAY -> readArray(in);
             case JSON -> readType(in).parse(readText(in), ZoneOffset.UTC);

@@ -84,7 +84,9 @@ public final class ParameterTypes {
     void use(SqlDynamicParam occurrence, RelDataType type) {
         int index = occurrence.getIndex();
         count = Math.max(count, index + 1);
-        RelDataType nullable = types.createTypeWithNullability(type, true);
+        Column.Type id = NamedType.idOf(type);
+        RelDataType nullable = types.createTypeWithNullability(
+                id == null || id == id.external() ? type : NamedType.standard(types, id.external()), true);
         if (ignored.contains(occurrence)) {
             provisional.putIfAbsent(index, nullable);
             return;

@@ -1,5 +1,8 @@
 package io.nokv.sql.parse;
 
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.sql.catalog.SequenceOptions;
+import io.nokv.sql.catalog.TableDefinition;
 import org.jspecify.annotations.Nullable;
 
 /** One action of ALTER TABLE. Names are spelled as they were quoted, and types and expressions are text. */
@@ -25,8 +28,12 @@ public sealed interface Alteration {
 
     record SetType(String column, String type, @Nullable String using) implements Alteration {}
 
-    /** RESTART of a serial or identity column, without a value at its start. */
-    record Restart(String column, @Nullable Long value) implements Alteration {}
+    /** A change of a column's sequence. A null identity keeps the kind of the column. */
+    record AlterSequence(String column, TableDefinition.@Nullable Identity identity,
+            SequenceOptions options) implements Alteration {}
+
+    record AddIdentity(String column, TableDefinition.Identity identity,
+            SequenceOptions options) implements Alteration {}
 
     record DropIdentity(String column, boolean ifExists) implements Alteration {}
 

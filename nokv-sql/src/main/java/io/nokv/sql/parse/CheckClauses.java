@@ -12,9 +12,10 @@ public final class CheckClauses {
     private CheckClauses() {}
 
     /** Returns the query of one row, which has the result of each check. */
-    public static ChangeRewriter.Rewritten query(TableDefinition table, RelationResolver relations) {
+    public static ChangeRewriter.Rewritten query(TableDefinition table, List<TableDefinition.Check> wanted,
+            RelationResolver relations) {
         SqlParserPos pos = SqlParserPos.ZERO;
-        List<SqlNode> checks = table.checks().stream()
+        List<SqlNode> checks = wanted.stream()
                 .<SqlNode>map(
                         check -> TreeRewriter.cast(
                                 relations.expression(check.expression(),

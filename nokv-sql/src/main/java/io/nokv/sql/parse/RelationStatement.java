@@ -3,7 +3,9 @@ package io.nokv.sql.parse;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.ForeignKey;
 import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.SequenceOptions;
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Locale;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -42,7 +44,7 @@ public sealed interface RelationStatement extends ParsedStatement {
      * @param sequence null unless it is a serial or identity column
      */
     record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial,
-            @Nullable SequenceDefinition sequence, TableDefinition.Identity identity, List<Constraint> constraints) {}
+            @Nullable SequenceOptions sequence, TableDefinition.Identity identity, List<Constraint> constraints) {}
 
     /** A constraint or an index. A null name is generated. */
     sealed interface Constraint {}
@@ -56,7 +58,8 @@ public sealed interface RelationStatement extends ParsedStatement {
     record IndexSpec(@Nullable String name, List<String> columns, List<String> descending, boolean unique,
             boolean primary, boolean constraint) implements Constraint {}
 
-    record CheckSpec(@Nullable String name, String expression) implements Constraint {}
+    /** A CHECK constraint. A null dialect means that of the session. */
+    record CheckSpec(@Nullable String name, String expression, @Nullable Dialect dialect) implements Constraint {}
 
     /** A FOREIGN KEY constraint. Without {@code parentColumns} it refers to the primary key. */
     record ForeignKeySpec(@Nullable String name, List<String> columns, Name parent, List<String> parentColumns,
@@ -113,14 +116,64 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    record CreateSequence(SequenceDefinition definition, boolean ifNotExists) implements RelationStatement {
+    record CreateSequence(String name, boolean temporary, SequenceOptions options,
+            boolean ifNotExists) implements RelationStatement {
         @Override
         public String tag() {
             return "CREATE SEQUENCE";
         }
     }
 
-    record DropSequences(List<Name> names, boolean ifExists) implements RelationStatement {
+    record AlterSequence(Name name, boolean ifExists, SequenceOptions options) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "ALTER SEQUENCE";
+        }
+    }
+
+    /** GRANT or REVOKE ON SEQUENCE. The bit of INSERT stands for USAGE. */
+    record GrantSequences(Grant grant) implements RelationStatement {
+        @Override
+        public String tag() {
+            return grant.tag();
+        }
+    }
+
+    /** OWNER TO for the kind VIEW, SEQUENCE or TYPE. A null user is CURRENT_USER. */
+    record SetOwner(String kind, Name name, boolean ifExists, @Nullable String user) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "ALTER " + kind;
+        }
+    }
+
+    record ReassignOwned(List<String> users, @Nullable String newOwner) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "REASSIGN OWNED";
+        }
+    }
+
+    /** A statement about enum types. */
+    sealed interface OfType extends RelationStatement {
+        @Override
+        default String tag() {
+            return this instanceof CreateEnum ? "CREATE TYPE" : this instanceof DropTypes ? "DROP TYPE" : "ALTER TYPE";
+        }
+    }
+
+    record CreateEnum(String label, List<String> values) implements OfType {}
+
+    record AddEnumValue(Name name, String value, boolean ifNotExists, @Nullable String neighbor,
+            boolean before) implements OfType {}
+
+    record RenameEnumValue(Name name, String value, String newValue) implements OfType {}
+
+    record RenameType(Name name, String newLabel) implements OfType {}
+
+    record DropTypes(List<Name> names, boolean ifExists, boolean cascades) implements OfType {}
+
+    record DropSequences(List<Name> names, boolean ifExists, boolean cascades) implements RelationStatement {
         @Override
         public String tag() {
             return "DROP SEQUENCE";

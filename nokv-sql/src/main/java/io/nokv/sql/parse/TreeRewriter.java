@@ -14,6 +14,7 @@ import io.nokv.sql.row.RowPredicates;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.Assignments;
+import io.nokv.sql.typing.EnumCast;
 import io.nokv.sql.typing.TypedCall;
 import io.nokv.sql.unnest.ScalarAliases;
 import io.nokv.sql.unnest.SetElement;
@@ -198,6 +199,9 @@ final class TreeRewriter extends SqlShuttle {
 
     /** Returns the conversion of a value that is assigned to a column. */
     static SqlNode cast(SqlNode value, TableColumn column) {
+        if (column.enumType() != null) {
+            return new EnumCast(column.enumType(), false).of(value);
+        }
         boolean isUsersText = column.type() == SqlTypeName.VARCHAR && column.reader() == null;
         if (isUsersText && (value instanceof SqlCall || value instanceof SqlIdentifier)) {
             return cast(Trees.call(Assignments.UNPADDED, value.getParserPosition(), List.of(value)), column.type(), 0);

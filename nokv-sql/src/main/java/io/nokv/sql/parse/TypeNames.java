@@ -46,6 +46,11 @@ public final class TypeNames {
             "oidvector", "uuid");
     private TypeNames() {}
 
+    /** Returns whether a lower-case name means a type of NoKV or of PostgreSQL. */
+    public static boolean isBuiltIn(String name) {
+        return BASIC.containsKey(name) || OTHERS.contains(name) || UNSUPPORTED.contains(name) || name.equals("name");
+    }
+
     /** Returns whether a name before a string is a type. After the columns {@code name} and {@code path} the string is an alias. */
     public static boolean startsLiteral(String name) {
         return (BASIC.containsKey(name) || OTHERS.contains(name) || UNSUPPORTED.contains(name))

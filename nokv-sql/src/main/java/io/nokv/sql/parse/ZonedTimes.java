@@ -18,7 +18,7 @@ import org.apache.calcite.sql.type.SqlTypeName;
  * PostgreSQL has a type for each; here a local time is what the statement writes as one: {@code TIMESTAMP '...'}, a CAST to
  * TIMESTAMP, or what AT TIME ZONE gave.
  */
-final class ZonedTimes {
+public final class ZonedTimes {
     static final String AT_TIME_ZONE = "NOKV_AT_TIME_ZONE";
 
     static final SqlFunction LOCAL = function("NOKV_LOCAL_IN");
@@ -41,6 +41,12 @@ final class ZonedTimes {
         }
         SqlFunction function = isLocal(call.operand(0)) ? INSTANT : LOCAL;
         return function.createCall(call.getParserPosition(), call.operand(0), call.operand(1));
+    }
+
+    /** Returns whether a call is AT TIME ZONE of a local time. */
+    public static boolean convertsLocalTime(SqlCall call) {
+        return call.getOperator().getName().equalsIgnoreCase(AT_TIME_ZONE) && call.operandCount() == 2
+                && isLocal(call.operand(0));
     }
 
     private static boolean isLocal(SqlNode time) {

@@ -89,6 +89,7 @@ public final class CatalogFunctions {
             PrivilegeFunctions.register(functions);
             SessionFunctions.register(functions);
             SequenceFunctions.register(functions);
+            EnumFunctions.register(functions.table);
             Keywords.register(functions);
             FormatFunctions.register(functions.table);
             DatasetFunctions.register(functions.table);

@@ -30,7 +30,8 @@ public final class CatalogNames implements ObjectNames {
                             && (relation.schema() != Schema.PUBLIC || catalog.listsPublic())
                                     ? relation.shortName()
                                     : relation.qualifiedName());
-            case REGTYPE -> CatalogType.find(oid).map(CatalogType::sqlName);
+            case REGTYPE ->
+                CatalogType.find(oid).map(CatalogType::sqlName).or(() -> new DefinitionTexts(catalog).type(oid));
             case REGPROC -> Routines.find(oid).map(Routine::name);
             case REGPROCEDURE -> Routines.find(oid).map(Routine::signature);
             case REGNAMESPACE -> Schema.of(oid).map(Schema::label);
@@ -65,7 +66,8 @@ public final class CatalogNames implements ObjectNames {
     /** Returns the OID for a name, or null if there is no such object. */
     static @Nullable Long find(Column.Type type, String text, CatalogSnapshot catalog) {
         if (type == Column.Type.REGTYPE) {
-            return CatalogType.parse(text).map(CatalogType::oid).orElse(null);
+            return CatalogType.parse(text).or(() -> catalog.relations().types().parse(text)).map(CatalogType::oid)
+                    .orElse(null);
         }
         if (type == Column.Type.REGPROCEDURE) {
             return findOverload(text, catalog);

@@ -1,8 +1,10 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.catalog.IndexDefinition;
@@ -62,6 +64,7 @@ final class CatalogSnapshot {
     private final Map<String, String> assigned = new HashMap<>();
     private @Nullable Relations relations;
     private @Nullable List<ViewDefinition> views;
+    private final Map<String, StoredView> storedViews = new HashMap<>();
     private @Nullable Map<String, Role> roles;
     private @Nullable Map<Long, Role> rolesById;
     private @Nullable Map<String, Long> databases;
@@ -120,8 +123,11 @@ final class CatalogSnapshot {
             String pin = execution.setting(SettingRegistry.SNAPSHOT);
             boolean isPinned = pin != null && !pin.isEmpty()
                     && "on".equals(execution.setting(SettingRegistry.SNAPSHOT_VIEWS));
-            views = new StoredViewDefinitions(execution.namespace(), database(),
-                    isPinned ? execution.views().current().version() : 0).all();
+            List<StoredView> all = new StoredViewDefinitions(execution.namespace(), execution.views().transaction(),
+                    database(),
+                    isPinned ? execution.views().current().version() : 0).stored();
+            all.forEach(view -> storedViews.put(view.name(), view));
+            views = all.stream().map(StoredViewDefinitions::definition).toList();
         }
         return views;
     }
@@ -172,6 +178,10 @@ final class CatalogSnapshot {
             for (User user : users.values()) {
                 roles.put(user.name(), new Role(user.name().equals(OWNER) ? Oids.OWNER : oids.next(user.name()), user));
             }
+            if (storedSchema() == Schema.PUBLIC) {
+                roles.putIfAbsent("pg_database_owner", new Role(Oids.DATABASE_OWNER,
+                        new User("pg_database_owner", false, false, null, 0, List.of(), List.of(), Map.of(), null)));
+            }
         }
         return roles;
     }
@@ -211,7 +221,30 @@ final class CatalogSnapshot {
     /** Returns the owner of a relation. The role {@link #OWNER} stands for an owner that the user cannot see. */
     Role owner(Relation relation) {
         StoredTable table = relation.stored();
-        Role owner = table == null ? null : roleWithId(table.owner());
+        StoredView view = storedView(relation);
+        return owner(table != null ? table.owner() : view != null ? view.owner() : Principals.NO_ID);
+    }
+
+    /** Returns the stored view that a relation is, or null. */
+    @Nullable
+    StoredView storedView(Relation relation) {
+        return relation.kind() == Relation.Kind.VIEW && relation.schema() == storedSchema()
+                ? storedViews.get(relation.name())
+                : null;
+    }
+
+    /** Returns the grants on a stored view, starting with those of its owner. */
+    List<TableGrant> grants(StoredView view) {
+        return Stream
+                .concat(Stream.of(new TableGrant(owner(view.owner()), "r")),
+                        view.readers().stream()
+                                .filter(id -> id == StoredView.PUBLIC || (id != view.owner() && roleWithId(id) != null))
+                                .map(id -> new TableGrant(id == StoredView.PUBLIC ? null : roleWithId(id), "r")))
+                .toList();
+    }
+
+    Role owner(long id) {
+        Role owner = id == Principals.NO_ID ? null : roleWithId(id);
         return owner != null ? owner : Objects.requireNonNull(roles().get(OWNER));
     }
 

@@ -47,6 +47,19 @@ record CatalogType(long oid, String name, String sqlName, int size, char categor
         return List.copyOf(all);
     }
 
+    /** Returns an enum type, whose array type has the next OID. */
+    static CatalogType ofEnum(long oid, String name) {
+        return new CatalogType(oid, name, Identifiers.quote(name), Integer.BYTES, 'E', 0, oid + 1);
+    }
+
+    CatalogType arrayOfEnum() {
+        return new CatalogType(array, "_" + name, sqlName + "[]", -1, 'A', oid, 0);
+    }
+
+    boolean isBuiltIn() {
+        return BY_OID.containsKey(oid);
+    }
+
     static List<CatalogType> all() {
         return ALL;
     }
@@ -113,7 +126,7 @@ record CatalogType(long oid, String name, String sqlName, int size, char categor
 
     /** Returns the OID of the default collation, or 0 for a type that has none. */
     long collation() {
-        CatalogType scalar = element == 0 ? this : find(element).orElseThrow();
+        CatalogType scalar = element == 0 || !isBuiltIn() ? this : find(element).orElseThrow();
         return scalar.category == 'S' ? Oids.DEFAULT_COLLATION : 0;
     }
 }

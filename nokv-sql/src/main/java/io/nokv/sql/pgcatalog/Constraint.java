@@ -112,7 +112,7 @@ record Constraint(long oid, String name, Type type, Relation table, List<Integer
     }
 
     /** Returns the constraint as CREATE TABLE declares it. {@code names} returns the name by which the session finds a table. */
-    String definition(boolean pretty, Function<Relation, String> names) {
+    String definition(DefinitionTexts texts, boolean pretty, Function<Relation, String> names) {
         if (condition == null) {
             Relation parent = reference == null ? null : reference.parent();
             return columnNames().stream().map(Identifiers::quote)
@@ -124,6 +124,7 @@ record Constraint(long oid, String name, Type type, Relation table, List<Integer
                                     : table.schema().label() + "." + Identifiers.quote(reference.key.parent())));
         }
         // SQLAlchemy removes one pair of outer parentheses, which would break (a) OR (b).
-        return pretty && !condition.startsWith("(") ? "CHECK (" + condition + ")" : "CHECK ((" + condition + "))";
+        String text = texts.expression(condition);
+        return pretty && !text.startsWith("(") ? "CHECK (" + text + ")" : "CHECK ((" + text + "))";
     }
 }

@@ -89,14 +89,16 @@ final class DescriptionFunctions {
     }
 
     private static void definitions(CatalogFunctions into) {
-        into.addNullable("format_type", TEXT, List.of(OID, INTEGER), (_, a) -> a.isNull(0) ? null : formatType(a));
+        into.addNullable("format_type", TEXT, List.of(OID, INTEGER),
+                (catalog, a) -> a.isNull(0) ? null : formatType(catalog, a));
         for (List<Column.Type> parameters : List.of(List.of(OID), List.of(OID, INTEGER, BOOLEAN))) {
             into.add("pg_get_indexdef", TEXT, parameters, DescriptionFunctions::indexDefinition);
         }
         for (List<Column.Type> parameters : List.of(List.of(OID), List.of(OID, BOOLEAN))) {
             into.add("pg_get_constraintdef", TEXT, parameters, DescriptionFunctions::constraintDefinition);
             into.add("pg_get_viewdef", TEXT, parameters,
-                    (catalog, a) -> catalog.relations().find(a.number(0)).map(catalog::definition).orElse(null));
+                    (catalog, a) -> catalog.relations().find(a.number(0)).map(new DefinitionTexts(catalog)::query)
+                            .orElse(null));
         }
         // The catalog stores expressions as SQL text.
         into.add("pg_get_expr", TEXT, List.of(TEXT, OID), (_, a) -> a.text(0));
@@ -121,9 +123,9 @@ final class DescriptionFunctions {
                         .failure("column \"" + column + "\" of relation \"" + relation.name() + "\" does not exist"));
     }
 
-    private static String formatType(Arguments a) {
+    private static String formatType(CatalogSnapshot catalog, Arguments a) {
         return CatalogType.find(a.number(0)).map(type -> type.format(a.isNull(1) ? -1 : (int) a.number(1)))
-                .orElse(a.number(0) == 0 ? "-" : "???");
+                .or(() -> new DefinitionTexts(catalog).type(a.number(0))).orElse(a.number(0) == 0 ? "-" : "???");
     }
 
     private static @Nullable String indexDefinition(CatalogSnapshot catalog, Arguments a) {
@@ -139,7 +141,8 @@ final class DescriptionFunctions {
 
     private static @Nullable String constraintDefinition(CatalogSnapshot catalog, Arguments a) {
         return catalog.relations().constraint(a.number(0))
-                .map(constraint -> constraint.definition(a.count() > 1 && a.isTrue(1), Relation::shortName))
+                .map(constraint -> constraint.definition(new DefinitionTexts(catalog), a.count() > 1 && a.isTrue(1),
+                        new DefinitionTexts(catalog).qualifies() ? Relation::qualifiedName : Relation::shortName))
                 .orElse(null);
     }
 
@@ -164,7 +167,8 @@ final class DescriptionFunctions {
                 (catalog, a) -> catalog.relations().find(a.number(0))
                         .map(catalog.relations()::isVisible).orElse(null));
         into.add("pg_type_is_visible", BOOLEAN, List.of(OID),
-                (_, a) -> CatalogType.find(a.number(0)).map(_ -> true).orElse(null));
+                (catalog, a) -> CatalogType.find(a.number(0)).or(() -> catalog.relations().types().find(a.number(0)))
+                        .map(_ -> true).orElse(null));
         into.add("pg_function_is_visible", BOOLEAN, List.of(OID),
                 (_, a) -> Routines.find(a.number(0)).map(_ -> true).orElse(null));
         // All objects of these kinds are in pg_catalog.

@@ -17,6 +17,7 @@ import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Operand;
@@ -105,6 +106,13 @@ final class FormatFunctions {
             return null;
         }
         Operand operand = operands.getFirst();
+        EnumType labels = EnumType.of(operand.type());
+        if (labels != null) {
+            String name = Identifiers.quote(labels.name()) + (operand.id().element() == null ? "" : "[]");
+            return new Resolution(List.of(resolver.typeOf(operand)), resolver.type(REGTYPE),
+                    Resolution.Builder.of(new Computed("PG_TYPEOF_" + name, true,
+                            (_, _) -> (_, frame) -> frame.objectNames().oid(REGTYPE, name, frame))));
+        }
         long oid = operand.isUnknown()
                 ? CatalogType.get("unknown").oid()
                 : CatalogType.of(DataTypes.of(resolver.typeOf(operand)).id()).oid();

@@ -22,7 +22,7 @@ public final class Identifiers {
                 : "\"" + name.replace("\"", "\"\"") + "\"";
     }
 
-    static String literal(String text) {
+    public static String literal(String text) {
         return "'" + text.replace("'", "''") + "'";
     }
 

@@ -117,7 +117,8 @@ final class InformationSchemaRows {
             int number = 0;
             for (Attribute column : table.columns()) {
                 Row row = type(row(table), "udt", column.type()).set("column_name", column.name())
-                        .set("column_default", column.initial()).set("ordinal_position", ++number)
+                        .set("column_default", new DefinitionTexts(catalog).initial(table, column))
+                        .set("ordinal_position", ++number)
                         .set("is_nullable", yesOrNo(column.nullable()))
                         .set("dtd_identifier", Integer.toString(number)).set("is_self_referencing", NO)
                         .set("is_generated", "NEVER")
@@ -146,6 +147,9 @@ final class InformationSchemaRows {
     }
 
     private Row type(Row row, String prefix, CatalogType type) {
+        if (!type.isBuiltIn()) {
+            return name(row, prefix, catalog.storedSchema(), type.name()).set("data_type", "USER-DEFINED");
+        }
         return name(row, prefix, Schema.PG_CATALOG, type.name()).set("data_type",
                 type.element() == 0 ? type.sqlName() : "ARRAY");
     }

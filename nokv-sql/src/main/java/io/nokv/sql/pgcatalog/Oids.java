@@ -12,6 +12,8 @@ import java.util.zip.CRC32;
 final class Oids {
     /** The role that owns the built-in tables. */
     static final long OWNER = 10;
+    /** The role pg_database_owner. pg_dump leaves the schema public alone if this role owns it. */
+    static final long DATABASE_OWNER = 6_171;
     static final long HEAP = 2;
     static final long BTREE = 403;
     static final long DEFAULT_TABLESPACE = 1_663;

@@ -1,13 +1,15 @@
 package io.nokv.sql.pgcatalog;
 
+import io.nokv.fsmeta.api.StoredView;
 import io.nokv.sql.catalog.ForeignKey;
-import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.TableGrant;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Kind;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,7 @@ final class RelationRows {
         tables.accept("pg_attrdef", RelationRows::defaults);
         tables.accept("pg_index", RelationRows::indexes);
         tables.accept("pg_constraint", RelationRows::constraints);
-        tables.accept("pg_sequence", RelationRows::sequences);
+
         tables.accept("pg_description", RelationRows::descriptions);
         tables.accept("pg_tables", RelationRows::tables);
         tables.accept("pg_views", RelationRows::views);
@@ -38,7 +40,12 @@ final class RelationRows {
 
     private static void schemas(CatalogSnapshot catalog, SystemRows rows) {
         for (Schema schema : catalog.schemas()) {
-            rows.add().set("oid", schema.oid()).set("nspname", schema.label()).set("nspowner", Oids.OWNER);
+            SystemRows.Row row = rows.add().set("oid", schema.oid()).set("nspname", schema.label()).set("nspowner",
+                    Oids.OWNER);
+            if (schema == Schema.PUBLIC) {
+                row.set("nspowner", Oids.DATABASE_OWNER).set("nspacl",
+                        List.of("pg_database_owner=UC/pg_database_owner", "=U/pg_database_owner"));
+            }
         }
     }
 
@@ -60,21 +67,34 @@ final class RelationRows {
                     .set("relispopulated", true).set("relreplident", relation.kind() == Kind.TABLE ? "d" : "n")
                     // psql and pg_dump look for foreign keys only in tables with triggers.
                     .set("relhastriggers", table != null && !table.references().isEmpty())
-                    .set("relchecks", table == null ? 0 : table.checks().size()).set("relacl", acl(catalog, relation));
+                    .set("relchecks", table == null ? 0 : table.checks().size()).set("relacl", acl(catalog, relation))
+                    .set("reloptions", catalog.storedView(relation) == null ? null : List.of("security_invoker=true"));
         }
     }
 
     /** Returns the privileges of the visible roles, or null for a relation that has no grants. */
-    private static @Nullable List<String> acl(CatalogSnapshot catalog, Relation relation) {
+    static @Nullable List<String> acl(CatalogSnapshot catalog, Relation relation) {
+        boolean isSequence = relation.kind() == Kind.SEQUENCE;
         if (relation.schema().isSystem() || relation.schema() == Schema.PG_TEMP || relation.kind() == Kind.INDEX
-                || catalog.definition(relation) != null) {
+                || (isSequence && Objects.requireNonNull(relation.definition()).kind() == TableDefinition.Kind.TABLE)) {
             return null;
         }
-        List<TableGrant> grants = catalog.grants(relation);
-        return relation.stored() != null && grants.size() == 1
-                ? null
-                : grants.stream().map(grant -> (grant.grantee() == null ? "" : aclName(grant.grantee())) + "="
-                        + grant.letters() + "/" + aclName(catalog.owner(relation))).toList();
+        StoredView view = catalog.storedView(relation);
+        List<TableGrant> grants = new ArrayList<>(view == null ? catalog.grants(relation) : catalog.grants(view));
+        if (view != null || relation.stored() != null) {
+            if (grants.size() == 1) {
+                return null;
+            }
+            // pg_dump would revoke the privileges that an owner has in PostgreSQL and lacks here.
+            if (new DefinitionTexts(catalog).qualifies()) {
+                grants.set(0, new TableGrant(catalog.owner(relation), "arwdDxt"));
+            }
+        }
+        return grants.stream().map(grant -> (grant.grantee() == null ? "" : aclName(grant.grantee())) + "="
+                + (isSequence
+                        ? grant.letters().replaceAll("[^rw]", "") + (grant.letters().contains("a") ? "U" : "")
+                        : grant.letters())
+                + "/" + aclName(catalog.owner(relation))).toList();
     }
 
     private static String aclName(Role role) {
@@ -102,16 +122,25 @@ final class RelationRows {
         }
     }
 
+    /** A receiver of the OID of a default, with its table and the number of its column. */
+    interface DefaultConsumer {
+        void accept(long oid, Relation table, int number);
+    }
+
     private static void defaults(CatalogSnapshot catalog, SystemRows rows) {
+        forEachDefault(catalog,
+                (oid, table, number) -> rows.add().set("oid", oid).set("adrelid", table.oid()).set("adnum", number)
+                        .set("adbin", new DefinitionTexts(catalog).initial(table, table.columns().get(number - 1))));
+    }
+
+    static void forEachDefault(CatalogSnapshot catalog, DefaultConsumer action) {
         Oids oids = new Oids();
         for (Relation relation : catalog.relations().all()) {
             int number = 0;
             for (Attribute column : relation.columns()) {
                 number++;
                 if (column.initial() != null) {
-                    rows.add().set("oid", oids.next(relation.qualifiedName() + "." + column.name()))
-                            .set("adrelid", relation.oid())
-                            .set("adnum", number).set("adbin", column.initial());
+                    action.accept(oids.next(relation.qualifiedName() + "." + column.name()), relation, number);
                 }
             }
         }
@@ -162,21 +191,10 @@ final class RelationRows {
         };
     }
 
-    private static void sequences(CatalogSnapshot catalog, SystemRows rows) {
-        for (Relation table : catalog.relations().ofKind(Kind.TABLE)) {
-            for (Attribute column : table.columns()) {
-                SequenceDefinition sequence = column.sequence();
-                if (sequence != null) {
-                    rows.add().set("seqrelid", catalog.relations().sequenceOf(table, column).orElseThrow().oid())
-                            .set("seqtypid", column.type().oid()).set("seqstart", sequence.start())
-                            .set("seqincrement", sequence.increment()).set("seqmax", sequence.max())
-                            .set("seqmin", sequence.min()).set("seqcache", 1).set("seqcycle", sequence.cycles());
-                }
-            }
-        }
-    }
-
     private static void descriptions(CatalogSnapshot catalog, SystemRows rows) {
+        if (catalog.storedSchema() == Schema.PUBLIC) {
+            describe(rows, Schema.PUBLIC.oid(), Relations.catalogOid("pg_namespace"), 0, "standard public schema");
+        }
         long classes = Relations.catalogOid("pg_class");
         for (Relation relation : catalog.relations().all()) {
             describe(rows, relation.oid(), classes, 0, relation.remarks());
@@ -208,7 +226,7 @@ final class RelationRows {
     private static void views(CatalogSnapshot catalog, SystemRows rows) {
         for (Relation view : catalog.relations().ofKind(Kind.VIEW)) {
             rows.add().set("schemaname", view.schema().label()).set("viewname", view.name())
-                    .set("viewowner", CatalogSnapshot.OWNER).set("definition", catalog.definition(view));
+                    .set("viewowner", catalog.owner(view).name()).set("definition", catalog.definition(view));
         }
     }
 

@@ -3,8 +3,8 @@ package io.nokv.sql.pgcatalog;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.References;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
@@ -40,16 +40,17 @@ final class Relations {
     private static final Relations BUILT_IN = builtIn();
 
     private final SearchPath path;
+    private final UserTypes types;
     private final List<Relation> all;
     private final Map<Long, Relation> byOid = new HashMap<>();
     private final Map<String, Relation> byName = new HashMap<>();
     private final Map<Long, Constraint> constraints = new LinkedHashMap<>();
     private final Set<Long> indexed = new HashSet<>();
 
-    private Relations(SearchPath path, List<Relation> relations, List<Constraint> constraints) {
+    private Relations(SearchPath path, UserTypes types, List<Relation> relations, List<Constraint> constraints) {
         this.path = path;
-        // pg_dump would query each listed sequence as a table, which NoKV does not support.
-        all = relations.stream().filter(relation -> relation.kind() != Kind.SEQUENCE).toList();
+        this.types = types;
+        all = List.copyOf(relations);
         for (Relation relation : relations) {
             byOid.put(relation.oid(), relation);
             byName.putIfAbsent(key(relation.schema(), relation.name()), relation);
@@ -83,10 +84,11 @@ final class Relations {
         Schema stored = path == SearchPath.SHARED ? Schema.NOKV : Schema.PUBLIC;
         views.forEach(view -> all.add(view(stored, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
-        tables.forEach(table -> addTable(stored, table, oids, all, constraints));
+        UserTypes types = new UserTypes(tables);
+        tables.forEach(table -> addTable(stored, table, types, oids, all, constraints));
         addForeignKeys(all, oids, constraints);
-        temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, oids, all, constraints));
-        return new Relations(path, all, constraints);
+        temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, types, oids, all, constraints));
+        return new Relations(path, types, all, constraints);
     }
 
     private static void addForeignKeys(List<Relation> all, Oids oids, List<Constraint> constraints) {
@@ -111,10 +113,15 @@ final class Relations {
     }
 
     /** Adds a user's table with its indexes, sequences and constraints. */
-    private static void addTable(Schema schema, TableDefinition table, Oids oids, List<Relation> all,
+    private static void addTable(Schema schema, TableDefinition table, UserTypes types, Oids oids, List<Relation> all,
             List<Constraint> constraints) {
+        table.sequences().forEach(sequence -> all.add(new Relation(oids.next(key(schema, sequence.name())), schema,
+                sequence.name(), Kind.SEQUENCE, null, List.of(), Access.NONE, null, table)));
+        if (table.kind() != TableDefinition.Kind.TABLE) {
+            return;
+        }
         List<Attribute> columns = IntStream.range(0, table.columns().size())
-                .mapToObj(i -> attribute(table.columns().get(i), table.fields().get(i))).toList();
+                .mapToObj(i -> attribute(table.columns().get(i), table.fields().get(i), types)).toList();
         Relation relation = new Relation(oids.next(key(schema, table.name())), schema, table.label(), Kind.TABLE,
                 table.comment().isEmpty() ? null : table.comment(), columns, OF_USERS_TABLE, null, table);
         all.add(relation);
@@ -132,16 +139,11 @@ final class Relations {
             constraints.add(
                     Constraint.ofCheck(oids.next(key(schema, table.name()) + " " + check.name()), relation, check));
         }
-        for (Attribute column : columns) {
-            if (column.sequence() != null) {
-                all.add(new Relation(oids.next(key(schema, column.sequence().name())), schema, column.sequence().name(),
-                        Kind.SEQUENCE, null, List.of(), Access.NONE, null, table));
-            }
-        }
+
     }
 
-    private static Attribute attribute(TableColumn column, TableDefinition.Field field) {
-        return new Attribute(field.label(), CatalogType.of(column.id()),
+    private static Attribute attribute(TableColumn column, TableDefinition.Field field, UserTypes types) {
+        return new Attribute(field.label(), types.of(column),
                 column.modifier(), column.nullable(),
                 column.remarks().isEmpty() ? null : column.remarks(),
                 field.identity() == TableDefinition.Identity.NONE ? field.initial() : null, field.identity(),
@@ -162,7 +164,10 @@ final class Relations {
         return BUILT_IN.find(Schema.PG_CATALOG, table).orElseThrow().oid();
     }
 
-    /** Returns all relations except the sequences. */
+    UserTypes types() {
+        return types;
+    }
+
     List<Relation> all() {
         return all;
     }
@@ -256,7 +261,7 @@ final class Relations {
                             .toList(),
                     Access.READ_ONLY));
         }
-        return new Relations(SearchPath.SHARED, all, constraints);
+        return new Relations(SearchPath.SHARED, UserTypes.NONE, all, constraints);
     }
 
     private static List<Attribute> attributes(List<TableColumn> columns,

@@ -7,15 +7,20 @@ import static io.nokv.sql.api.Column.Type.TEXT;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.Sequence;
+import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempSequence;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The functions that use sequences. They take the name of a sequence as text, and resolve it each time they run. */
@@ -31,7 +36,38 @@ public final class SequenceFunctions {
         }
     }
 
+    private static final Pattern NEXTVAL = Pattern
+            .compile("(?i)(?:pg_catalog\\.)?nextval\\s*+\\(\\s*+'((?:[^']++|'')++)'(?:::regclass)?\\s*+\\)");
+
     private SequenceFunctions() {}
+
+    /** Returns the name of the permanent sequence if an expression is only a call of nextval, and otherwise null. */
+    public static @Nullable String drawnBy(@Nullable String expression) {
+        Matcher call = NEXTVAL.matcher(expression == null ? "" : expression.strip());
+        Name name = call.matches() ? name(call.group(1).replace("''", "'")) : null;
+        return name != null && name.mayBeStored() ? name.name : null;
+    }
+
+    /** Returns the view that a query reads in place of a permanent sequence. */
+    public static ViewDefinition asView(String sequence) {
+        String name = Identifiers.literal("public." + Identifiers.quote(sequence));
+        return new ViewDefinition(sequence, List.of(),
+                "SELECT pg_sequence_position(" + name
+                        + ") AS \"last_value\", CAST(0 AS bigint) AS log_cnt, pg_sequence_last_value(" + name
+                        + ") IS NOT NULL AS is_called");
+    }
+
+    private static SequenceDefinition.Position position(CatalogSnapshot catalog, String written) {
+        Sequence sequence = sequence(catalog, written);
+        return sequence instanceof TempSequence own
+                ? new SequenceDefinition.Position(own.state().value(), own.state().isCalled())
+                : ((StoredSequence) sequence).position();
+    }
+
+    static @Nullable Long lastValue(CatalogSnapshot catalog, String written) {
+        SequenceDefinition.Position position = position(catalog, written);
+        return position.isCalled() ? position.value() : null;
+    }
 
     /** Returns the text of an expression that draws from a sequence. That of a permanent table is qualified, so that no temporary one can hide it. */
     public static String nextValueOf(String sequence, boolean temporary) {
@@ -40,6 +76,8 @@ public final class SequenceFunctions {
 
     static void register(CatalogFunctions into) {
         into.add("nextval", BIGINT, List.of(TEXT), (catalog, a) -> sequence(catalog, a.text(0)).next());
+        into.add("pg_sequence_position", BIGINT, List.of(TEXT), (catalog, a) -> position(catalog, a.text(0)).value());
+        into.add("pg_sequence_last_value", BIGINT, List.of(TEXT), (catalog, a) -> lastValue(catalog, a.text(0)));
         into.add("currval", BIGINT, List.of(TEXT), (catalog, a) -> sequence(catalog, a.text(0)).current());
         for (List<Column.Type> parameters : List.of(List.of(TEXT, BIGINT), List.of(TEXT, BIGINT, BOOLEAN))) {
             into.add("setval", BIGINT, parameters, (catalog, a) -> {

@@ -2,35 +2,43 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.catalog.Sequence;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.temp.TempSequence;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The sequence of a permanent table's serial or identity column, in one execution. Its values follow from a stored counter. */
-record StoredSequence(Execution execution, StoredTable table, long counter, SequenceDefinition definition)
-        implements
-            Sequence {
+/** A permanent sequence in one execution. Its values follow from a stored counter. */
+record StoredSequence(Execution execution, StoredTable table, long counter,
+        SequenceDefinition definition) implements Sequence {
     /** Returns the sequence with a lower-case name, or null. */
     static @Nullable StoredSequence find(Execution execution, String name) {
-        TableDefinition table = StoredTables.findByOtherName(execution.views().current(), execution.mount(), name);
-        for (int i = 0; table != null && i < table.fields().size(); i++) {
-            SequenceDefinition sequence = table.fields().get(i).sequence();
-            if (sequence != null && sequence.name().equals(name)) {
-                return new StoredSequence(execution, Objects.requireNonNull(table.stored()).table(), table.counterOf(i),
-                        sequence);
-            }
+        TableDefinition table = StoredTables.ofSequence(execution.views().current(), execution.mount(), name);
+        if (table == null) {
+            return null;
         }
-        return null;
+        int column = table.columnOfSequence(name);
+        return new StoredSequence(execution, Objects.requireNonNull(table.stored()).table(), table.counterOf(column),
+                Objects.requireNonNull(table.fields().get(column).sequence()));
+    }
+
+    /** Returns the state of the sequence, for which the user needs the privilege SELECT. */
+    SequenceDefinition.Position position() {
+        TableReader reader = execution.views().current().tables(execution.mount());
+        reader.require(table, StoredTable.SELECT);
+        return definition.positionAfter(reader.latestReservedValues(table, counter));
     }
 
     @Override
     public long next() {
-        long value = definition.valueAfter(count());
+        TempSequence assigned = AssignedSequences.of(execution).map(all -> all.byName().get(definition.name()))
+                .orElse(null);
+        long value = assigned != null ? assigned.next() : definition.valueAfter(count());
         execution.terms().workspace().lastValues().put(counter, value);
         return value;
     }
@@ -61,8 +69,15 @@ record StoredSequence(Execution execution, StoredTable table, long counter, Sequ
     /** Nodes reserve values in blocks, and only a new definition makes all of them discard theirs. */
     @Override
     public void set(long value, boolean isCalled) {
-        throw SqlState.NOT_SUPPORTED
-                .failure("setval cannot change sequence \"" + definition.name() + "\" of a permanent table")
-                .withHint("use ALTER TABLE ... ALTER COLUMN ... RESTART WITH n");
+        execution.views().current().tables(execution.mount()).require(table, StoredTable.OWN);
+        AssignedSequences.of(execution)
+                .orElseThrow(() -> SqlState.NOT_SUPPORTED
+                        .failure("setval cannot change the permanent sequence \"" + definition.name()
+                                + "\" in a statement that changes or locks rows")
+                        .withHint("call it in a SELECT of its own"))
+                .byName().computeIfAbsent(definition.name(), _ -> new TempSequence(definition)).set(value, isCalled);
+        if (isCalled) {
+            execution.terms().workspace().lastValues().put(counter, value);
+        }
     }
 }

@@ -36,8 +36,11 @@ public final class SystemRows {
         RelationRows.register(system);
         TypeRows.register(system);
         ServerRows.register(system);
-        InformationSchemaRows
-                .register((name, source) -> sources.put(SystemTable.get(SystemTable.INFORMATION_SCHEMA, name), source));
+        BiConsumer<String, Source> standard = (name, source) -> sources
+                .put(SystemTable.get(SystemTable.INFORMATION_SCHEMA, name), source);
+        InformationSchemaRows.register(standard);
+        SequenceRows.register(system, standard);
+        DependencyRows.register(system);
         return Map.copyOf(sources);
     }
 

@@ -1,8 +1,10 @@
 package io.nokv.sql.pgcatalog;
 
+import io.nokv.sql.type.EnumValue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -21,7 +23,11 @@ final class TypeRows {
     private TypeRows() {}
 
     static void register(BiConsumer<String, SystemRows.Source> tables) {
-        tables.accept("pg_type", (_, rows) -> types(rows));
+        tables.accept("pg_type", (catalog, rows) -> {
+            types(rows);
+            userTypes(catalog, rows);
+        });
+        tables.accept("pg_enum", TypeRows::labels);
         tables.accept("pg_proc", (_, rows) -> functions(rows));
         tables.accept("pg_opclass", (_, rows) -> operatorClasses(rows));
         tables.accept("pg_collation", (_, rows) -> collations(rows));
@@ -45,6 +51,34 @@ final class TypeRows {
                     .set("typsend", Routines.conversion(type, "send")).set("typalign", type.alignment())
                     .set("typstorage", type.storage()).set("typtypmod", -1).set("typcollation", type.collation());
         }
+    }
+
+    private static void userTypes(CatalogSnapshot catalog, SystemRows rows) {
+        catalog.relations().types().definitions().forEach((type, definition) -> {
+            CatalogType wire = CatalogType.get(type.element() == 0 ? "text" : "_text");
+            rows.add().set("oid", type.oid()).set("typname", type.name())
+                    .set("typnamespace", catalog.storedSchema().oid())
+                    .set("typowner", catalog.owner(Objects.requireNonNull(definition.stored()).table().owner()).oid())
+                    .set("typlen", type.size()).set("typbyval", type.isByValue())
+                    .set("typtype", type.element() == 0 ? "e" : "b").set("typcategory", String.valueOf(type.category()))
+                    .set("typisdefined", true).set("typdelim", ",")
+                    .set("typelem", type.element()).set("typarray", type.array())
+                    .set("typinput", Routines.conversion(wire, "in")).set("typoutput", Routines.conversion(wire, "out"))
+                    .set("typreceive", Routines.conversion(wire, "recv"))
+                    .set("typsend", Routines.conversion(wire, "send")).set("typalign", type.alignment())
+                    .set("typstorage", type.storage()).set("typtypmod", -1);
+        });
+    }
+
+    private static void labels(CatalogSnapshot catalog, SystemRows rows) {
+        Oids oids = new Oids();
+        catalog.relations().types().definitions().forEach((type, definition) -> {
+            List<EnumValue> values = type.element() == 0 ? definition.enums().getFirst().values() : List.of();
+            for (int i = 0; i < values.size(); i++) {
+                rows.add().set("oid", oids.next(type.name() + " " + values.get(i).rank())).set("enumtypid", type.oid())
+                        .set("enumsortorder", i + 1).set("enumlabel", values.get(i).label());
+            }
+        });
     }
 
     private static void functions(SystemRows rows) {
@@ -79,7 +113,7 @@ final class TypeRows {
     }
 
     private static OperatorClass classOf(CatalogType type) {
-        String name = type.category() == 'S' ? "text" : type.name();
+        String name = type.category() == 'S' || !type.isBuiltIn() ? "text" : type.name();
         long other = FIRST_OTHER_CLASS + type.oid();
         return FIXED_CLASSES.stream().filter(each -> each.type.equals(name)).findFirst()
                 .orElseGet(() -> new OperatorClass(other, other, name));

@@ -6,6 +6,8 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.type.EnumType;
+import io.nokv.sql.type.EnumValue;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.ObjectNameType;
@@ -37,7 +39,9 @@ final class ResultColumns {
                 default -> 0;
             };
             int scale = shown == Column.Type.DECIMAL && precision > 0 ? type.getScale() : 0;
-            columns.add(new Column(field.getName(), table, shown, precision, scale, type.isNullable(), ""));
+            EnumType labels = EnumType.of(type);
+            columns.add(new Column(field.getName(), table, shown, precision, scale, type.isNullable(), "",
+                    labels == null ? "" : labels.name()));
         }
         return List.copyOf(columns);
     }
@@ -51,7 +55,7 @@ final class ResultColumns {
 
     /** Returns the type as which a result or a parameter is described. */
     static Column.Type shown(RelDataType type) {
-        Column.Type id = DataTypes.of(type).id();
+        Column.Type id = DataTypes.of(type).id().external();
         return id == Column.Type.SMALLINT && !(type instanceof NamedType) ? Column.Type.INTEGER : id;
     }
 
@@ -126,6 +130,10 @@ final class ResultColumns {
                     : value instanceof Double d
                             ? BigDecimal.valueOf(d)
                             : BigDecimal.valueOf(((Number) value).longValue());
+            case TEXT -> value instanceof EnumValue each ? each.label() : value;
+            case TEXT_ARRAY -> value instanceof ArrayValue array && array.elementType() instanceof EnumType
+                    ? array.map(DataTypes.of(Column.Type.TEXT), Object::toString)
+                    : value;
             case VARCHAR -> value instanceof String ? value : value.toString();
             default -> value;
         };

@@ -51,11 +51,16 @@ import io.nokv.sql.plan.rewrite.VolatileExtraction;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.Contexts;
@@ -84,6 +89,8 @@ public final class SqlPlanner {
     private static final long COLD_DEADLINE_NANOS = 60_000_000_000L;
 
     private final SqlGrammar grammar;
+    /** The grammars for CHECK constraints, each of which keeps the dialect of its definition. */
+    private final Map<Dialect, SqlGrammar> grammars = new ConcurrentHashMap<>();
     private final Clock clock;
     private final boolean plain;
     private volatile boolean warm;
@@ -97,6 +104,7 @@ public final class SqlPlanner {
         this.grammar = grammar;
         this.clock = clock;
         this.plain = plain;
+        grammars.put(Dialect.exact(grammar.types()), grammar);
     }
 
     /** As {@link #plan(String, List, StatementRelations, BooleanSupplier, PlanningMemory)}, to the end. */
@@ -314,9 +322,36 @@ public final class SqlPlanner {
                 return null;
             }
             List<Column.Type> ofStatement = parameters;
-            Operator checks = convert(CheckClauses.query(change.definition(), relations), List.of()).plan.operator();
+            List<TableDefinition.Check> all = change.definition().checks();
+            Map<Dialect, List<Integer>> positions = new EnumMap<>(Dialect.class);
+            for (int i = 0; i < all.size(); i++) {
+                positions.computeIfAbsent(Objects.requireNonNullElse(all.get(i).dialect(),
+                        Dialect.exact(SqlPlanner.this.grammar.types())), _ -> new ArrayList<>()).add(i);
+            }
+            Map<List<Integer>, Operator> groups = new LinkedHashMap<>();
+            positions
+                    .forEach((dialect, group) -> groups.put(group,
+                            convert(CheckClauses.query(change.definition(), group.stream().map(all::get).toList(),
+                                    relations), List.of(), grammars.computeIfAbsent(dialect, SqlGrammar::new)).plan
+                                    .operator()));
             parameters = ofStatement;
-            return checks;
+            return groups.size() == 1 ? groups.values().iterator().next() : merged(groups, all.size());
+        }
+
+        /** Returns one row with the fields of several operators of one row, each at its positions. */
+        private static Operator merged(Map<List<Integer>, Operator> groups, int width) {
+            return execution -> {
+                Object[] merged = new Object[width];
+                groups.forEach((positions, operator) -> {
+                    try (Cursor cursor = operator.open(execution)) {
+                        Object[] row = cursor.next();
+                        for (int i = 0; i < positions.size(); i++) {
+                            merged[positions.get(i)] = row[i];
+                        }
+                    }
+                });
+                return Cursor.of(List.<Object[]>of(merged));
+            };
         }
 
         /** As in PostgreSQL, a change runs before its first reader. The others run after the main statement, the last one first. */
@@ -399,10 +434,15 @@ public final class SqlPlanner {
         }
 
         private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given) {
+            return convert(rewritten, given, SqlPlanner.this.grammar);
+        }
+
+        private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given, SqlGrammar base) {
             deadline.check();
-            grammar = SqlPlanner.this.grammar.with(relations.tables(), returned);
+            grammar = base.with(relations.tables(), returned);
             ParameterValidator validator = grammar.validator(given, deadline::check);
             validator.parameters().fix(parameters);
+            validator.resolveEnumsWith(relations::enumType);
             relations.findVersionParameters(rewritten.query());
             SqlNode validated = validator.validate(rewritten.query());
             if (!validated.isA(SqlKind.QUERY)) {

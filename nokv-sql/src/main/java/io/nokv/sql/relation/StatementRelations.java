@@ -17,9 +17,12 @@ import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationResolver;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.TypeNames;
 import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.row.Trees;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.VolatileCall;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -234,7 +237,7 @@ public final class StatementRelations implements RelationResolver {
         if (table == null && written.isSimple() && Catalog.isShareable(name.name())) {
             checkUnqualifiedTarget(written, name.name());
         }
-        return table;
+        return table == null ? null : table.requireTable();
     }
 
     /** Rejects a change of a built-in table that may be meant for a user's table. Outside PostgreSQL mode, a restore or a later session can create one. */
@@ -264,6 +267,15 @@ public final class StatementRelations implements RelationResolver {
     @Override
     public SqlNode expression(String text, List<String> columns) {
         return StatementParser.expression(ExpressionText.withConstants(text, columns));
+    }
+
+    /** Returns the enum type with a name, which may start with a schema, or null. */
+    public @Nullable EnumType enumType(String written) {
+        String name = lower(written).replaceFirst("^(public|nokv)\\.", "");
+        TableDefinition type = TypeNames.isBuiltIn(name)
+                ? null
+                : storedTable(new RelationStatement.Name("public", name), stored.searchPath(), null, 0);
+        return type == null || type.kind() != TableDefinition.Kind.TYPE ? null : type.enums().getFirst();
     }
 
     private static String lower(String name) {
@@ -391,8 +403,15 @@ public final class StatementRelations implements RelationResolver {
         if (scope.depth == 0) {
             bindings.add(written, table != null || view != null);
         }
+        if (table != null
+                ? table.kind() == TableDefinition.Kind.SEQUENCE
+                : view == null && name.mayBeStored() && !Catalog.has(Catalog.SCHEMA, name.name())
+                        && stored.hasSequence(name.name())) {
+            return expand(SequenceFunctions.asView(name.name()), new Scope(Map.of(), true, scope.depth + 1),
+                    written.getParserPosition());
+        }
         if (table != null) {
-            return new SqlIdentifier(List.of(TableDefinition.Form.ROWS.schema(table), name.name()),
+            return new SqlIdentifier(List.of(TableDefinition.Form.ROWS.schema(table.requireTable()), name.name()),
                     written.getParserPosition());
         }
         if (view != null) {

@@ -34,6 +34,11 @@ public interface StoredRelations {
     @Nullable
     ViewDefinition view(String name);
 
+    /** Returns whether a permanent sequence has a lower-case name. */
+    default boolean hasSequence(String name) {
+        return false;
+    }
+
     /** Returns the table, or null. */
     TableDefinition.@Nullable Stored table(TableUses.Reference reference);
 }

@@ -37,6 +37,10 @@ public final class Constraints {
                     ? TimeValues.round(column.id(), value, column.timeDigits())
                     : TimeValues.limit(column.id(), value, false);
         }
+
+        if (column.enumType() != null) {
+            return column.enumType().parse(value.toString(), ZoneOffset.UTC);
+        }
         if (value instanceof Number number) {
             return switch (column.id()) {
                 case BIGINT -> number instanceof Long ? number : (Object) number.longValue();

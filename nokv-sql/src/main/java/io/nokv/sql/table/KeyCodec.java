@@ -9,6 +9,7 @@ import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.json.JsonValue;
 import io.nokv.sql.json.Jsonb;
+import io.nokv.sql.type.EnumValue;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.Uuid;
 import java.math.BigDecimal;
@@ -74,6 +75,7 @@ public final class KeyCodec {
             case String text -> writeText(out.u8(VALUE), text);
             case Boolean truth -> writeWhole(out, truth ? 1 : 0);
             case byte[] bytes -> writeBytes(out.u8(VALUE), bytes);
+            case EnumValue each -> writeWhole(out, each.rank());
             case Uuid uuid -> out.u8(VALUE).u64(uuid.high()).u64(uuid.low());
             case Interval interval -> {
                 writeWhole(out, (long) interval.months() * Interval.MONTH_DAYS + interval.days()

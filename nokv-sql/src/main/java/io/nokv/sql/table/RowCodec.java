@@ -2,10 +2,13 @@ package io.nokv.sql.table;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.ValueCodec;
+import io.nokv.sql.type.EnumType;
+import io.nokv.sql.type.EnumValue;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -24,6 +27,8 @@ public final class RowCodec {
     /** The position of each column by its ID, or -1 if it is not decoded. */
     private final int[] positions;
     private final int wantedCount;
+    /** The type of each enum column, whose values are stored as their ranks. */
+    private final @Nullable EnumType[] enums;
 
     /** The row that a stored row without any column stands for. */
     private final @Nullable Object[] missing;
@@ -34,6 +39,7 @@ public final class RowCodec {
      */
     public RowCodec(TableDefinition table, @Nullable BitSet wanted, int extraFields) {
         tableName = table.name();
+        enums = table.columns().stream().map(TableColumn::enumType).toArray(EnumType[]::new);
         ids = table.fields().stream().mapToInt(TableDefinition.Field::id).toArray();
         positions = new int[Arrays.stream(ids).max().orElse(0) + 1];
         Arrays.fill(positions, -1);
@@ -46,7 +52,8 @@ public final class RowCodec {
                 String text = table.fields().get(i).missing();
                 missing[i] = text == null
                         ? null
-                        : DataTypes.of(table.columns().get(i).id()).parse(text, ZoneOffset.UTC);
+                        : (enums[i] != null ? enums[i] : DataTypes.of(table.columns().get(i).id())).parse(text,
+                                ZoneOffset.UTC);
                 Object value = missing[i];
                 if (value != null && table.columns().get(i).hasExactTimes()) {
                     missing[i] = Constraints.conform(table.columns().get(i), value);
@@ -60,7 +67,7 @@ public final class RowCodec {
     public void write(ByteWriter out, Object[] row) {
         out.u8(VERSION);
         for (int i = 0; i < ids.length; i++) {
-            ValueCodec.write(out.varint(ids[i]), row[i]);
+            ValueCodec.write(out.varint(ids[i]), row[i] instanceof EnumValue value ? (Object) value.rank() : row[i]);
         }
     }
 
@@ -75,7 +82,9 @@ public final class RowCodec {
         for (int left = wantedCount; left > 0 && in.remaining() > 0;) {
             int id = in.varint(Integer.MAX_VALUE);
             if (id < positions.length && positions[id] >= 0) {
-                row[positions[id]] = ValueCodec.read(in);
+                Object value = ValueCodec.read(in);
+                EnumType labels = enums[positions[id]];
+                row[positions[id]] = labels == null || value == null ? value : labels.withRank((Long) value);
                 left--;
             } else {
                 ValueCodec.skip(in);

@@ -43,11 +43,13 @@ public final class NamedType extends AbstractSqlType {
 
     private final Column.Type id;
     private final Variant variant;
+    private final @Nullable EnumType enumType;
 
-    NamedType(Column.Type id, Variant variant, boolean nullable) {
+    NamedType(Column.Type id, Variant variant, @Nullable EnumType enumType, boolean nullable) {
         super(baseOf(id), nullable, null);
         this.id = id;
         this.variant = variant;
+        this.enumType = enumType;
         computeDigest();
     }
 
@@ -57,7 +59,7 @@ public final class NamedType extends AbstractSqlType {
     }
 
     public static RelDataType of(RelDataTypeFactory types, Column.Type id, Variant variant) {
-        return types.createTypeWithNullability(new NamedType(id, variant, false), false);
+        return types.createTypeWithNullability(new NamedType(id, variant, null, false), false);
     }
 
     /** Like {@link #of}, except that {@link Dialect#NOKV} describes a SMALLINT as an INTEGER. */
@@ -134,7 +136,12 @@ public final class NamedType extends AbstractSqlType {
     }
 
     NamedType withNullability(boolean nullable) {
-        return nullable == isNullable() ? this : new NamedType(id, variant, nullable);
+        return nullable == isNullable() ? this : new NamedType(id, variant, enumType, nullable);
+    }
+
+    @Nullable
+    EnumType enumType() {
+        return enumType;
     }
 
     @Override
@@ -142,7 +149,7 @@ public final class NamedType extends AbstractSqlType {
         out.append(id == Column.Type.DECIMAL ? "NUMERIC" : id.name());
         if (withDetail) {
             // Calcite interns types by this string.
-            out.append(' ').append(variant);
+            out.append(' ').append(enumType == null ? variant : enumType);
         }
     }
 

@@ -3,6 +3,7 @@ package io.nokv.sql.type;
 import io.nokv.sql.api.Column;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.calcite.jdbc.JavaTypeFactoryImpl;
 import org.apache.calcite.rel.type.RelDataType;
@@ -64,6 +65,9 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     @Override
     public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
+        if (types.stream().map(EnumType::of).filter(Objects::nonNull).distinct().count() > 1) {
+            throw EnumType.mismatch();
+        }
         if (types.stream().noneMatch(
                 type -> type instanceof NamedType || type instanceof VectorSqlType || SqlTypeUtil.isDecimal(type))) {
             return super.leastRestrictive(types, rule);

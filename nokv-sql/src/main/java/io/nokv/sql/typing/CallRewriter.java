@@ -3,6 +3,7 @@ package io.nokv.sql.typing;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.TimeField;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -12,10 +13,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlBinaryOperator;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlCollectionTypeNameSpec;
 import org.apache.calcite.sql.SqlDataTypeSpec;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
@@ -31,6 +34,8 @@ import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlTypeNameSpec;
+import org.apache.calcite.sql.SqlUserDefinedTypeNameSpec;
 import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlPosixRegexOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -54,8 +59,10 @@ final class CallRewriter extends SqlShuttle {
             SqlStdOperatorTable.IN, SqlStdOperatorTable.ALL_NE, SqlStdOperatorTable.NOT_IN);
 
     private final FunctionTable table;
+    private final Function<String, @Nullable EnumType> enums;
 
-    CallRewriter(FunctionTable table) {
+    CallRewriter(FunctionTable table, Function<String, @Nullable EnumType> enums) {
+        this.enums = enums;
         this.table = table;
     }
 
@@ -100,6 +107,18 @@ final class CallRewriter extends SqlShuttle {
                 && type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic
                 && basic.getTypeName().getSimple().equals("ANY")) {
             return LegacyArguments.TO_ANY.createCall(pos, operands.getFirst());
+        }
+        if (call.getKind() == SqlKind.CAST && operands.get(1) instanceof SqlDataTypeSpec type) {
+            SqlTypeNameSpec element = type.getTypeNameSpec() instanceof SqlCollectionTypeNameSpec array
+                    ? array.getElementTypeName()
+                    : type.getTypeNameSpec();
+            EnumType labels = element instanceof SqlUserDefinedTypeNameSpec
+                    ? enums.apply(element.getTypeName().names.getLast())
+                    : null;
+            if (labels != null) {
+                return new EnumCast(labels, type.getTypeNameSpec() instanceof SqlCollectionTypeNameSpec)
+                        .of(operands.getFirst());
+            }
         }
         return switch (call.getKind()) {
             case CAST, INTERVAL -> operands.size() == 2

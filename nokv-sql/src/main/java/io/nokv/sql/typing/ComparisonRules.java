@@ -8,6 +8,7 @@ import io.nokv.sql.expr.Literals;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -155,7 +156,7 @@ public final class ComparisonRules {
         boolean onlyParametersInexact = operands.stream().allMatch(operand -> operand.node() instanceof SqlDynamicParam
                 || (operand.isWhole() && operand.node() instanceof SqlIdentifier));
         boolean direct = SqlTypeUtil.isExactNumeric(target) || (SqlTypeUtil.isNumeric(target) && onlyParametersInexact);
-        RelDataType plain = NamedType.variantOf(target) == NamedType.Variant.PADDED
+        RelDataType plain = NamedType.variantOf(target) == NamedType.Variant.PADDED || EnumType.of(target) != null
                 ? target
                 : resolver.type(new Operand(target, operands.getFirst().node()).id());
         return operands.stream().map(operand -> {

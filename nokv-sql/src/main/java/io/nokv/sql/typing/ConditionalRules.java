@@ -6,6 +6,7 @@ import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.NamedType;
 import java.time.ZoneOffset;
 import java.util.Collections;
@@ -65,7 +66,7 @@ final class ConditionalRules {
         if (common != null && SqlTypeUtil.inCharFamily(common) && first.variant() == NamedType.Variant.PADDED) {
             return resolver.nullable(resolver.typeOf(first), false);
         }
-        if (common == null || resolver.dialect() != Dialect.NOKV) {
+        if (common == null || resolver.dialect() != Dialect.NOKV || EnumType.of(common) != null) {
             return common;
         }
         try {

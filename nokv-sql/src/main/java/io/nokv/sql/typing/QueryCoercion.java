@@ -126,7 +126,7 @@ final class QueryCoercion extends TypeCoercionImpl {
         if (NamedType.idOf(from) == target || (SqlTypeUtil.isExactNumeric(from) && SqlTypeUtil.isExactNumeric(to))) {
             return null;
         }
-        SqlNode cast = TypedCall.cast(value, target);
+        SqlNode cast = TypedCall.cast(value, to);
         validator.deriveType(scope, cast);
         return cast;
     }

@@ -1,7 +1,9 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.NamedType;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +53,9 @@ public record Resolver(RelDataTypeFactory types, boolean lenient) {
         if (known.isEmpty()) {
             return type(Column.Type.VARCHAR);
         }
+        if (known.stream().anyMatch(operand -> operand.id() != operand.id().external())) {
+            return commonEnum(known);
+        }
         if (Operand.areDecimalDoubles(operands)) {
             return NamedType.of(types, Column.Type.DOUBLE, NamedType.Variant.DECIMAL_DOUBLE);
         }
@@ -75,6 +80,29 @@ public record Resolver(RelDataTypeFactory types, boolean lenient) {
             }
         }
         return type(common);
+    }
+
+    /** An enum has a common type only with itself. As text, its values would have another order. */
+    private @Nullable RelDataType commonEnum(List<Operand> known) {
+        List<RelDataType> defined = known.stream().map(this::typeOf).filter(type -> EnumType.of(type) != null)
+                .map(this::unbounded).distinct().toList();
+        if (defined.size() > 1 || known.stream().map(Operand::id).distinct().count() > 1) {
+            return null;
+        }
+        return defined.isEmpty() ? type(known.getFirst().id()) : defined.getFirst();
+    }
+
+    /** Returns a type as NOT NULL, and without its length or precision. */
+    public RelDataType unbounded(RelDataType type) {
+        return EnumType.of(type) != null ? DataTypes.of(type).relType(types) : type(DataTypes.of(type).id());
+    }
+
+    /** Returns the NOT NULL type of the arrays with these elements or rows. */
+    public RelDataType arrayOf(RelDataType item) {
+        EnumType labels = EnumType.of(item);
+        return labels == null
+                ? type(DataTypes.of(item).id().array())
+                : types.createArrayType(nullable(labels.relType(types), true), -1);
     }
 
     private static boolean isNull(Operand operand) {

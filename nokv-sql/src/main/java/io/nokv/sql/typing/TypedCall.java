@@ -3,6 +3,8 @@ package io.nokv.sql.typing;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,14 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
     /** Returns a cast to a type without a length or precision. */
     public static SqlCall cast(SqlNode value, Column.Type type) {
         return cast(value, CastTarget.of(type), value.getParserPosition());
+    }
+
+    /** Returns a cast to a planner type, without its length or precision. */
+    static SqlCall cast(SqlNode value, RelDataType type) {
+        EnumType labels = EnumType.of(type);
+        return labels == null
+                ? cast(value, DataTypes.of(type).id())
+                : new EnumCast(labels, type.getComponentType() != null).of(value);
     }
 
     @Override
@@ -143,10 +153,14 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
         return resolution;
     }
 
-    private static String describe(Operand operand) {
+    static String describe(Operand operand) {
         RelDataType type = operand.type();
         if (type == null || operand.isUnknown()) {
             return "unknown";
+        }
+        EnumType labels = EnumType.of(type);
+        if (labels != null) {
+            return labels.name() + (type.getComponentType() == null ? "" : "[]");
         }
         Column.Type id = NamedType.idOf(type);
         return id == null ? "record" : id.name().toLowerCase(Locale.ROOT).replace("_array", "[]");

@@ -1,8 +1,9 @@
 package io.nokv.sql.typing;
 
-import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.EnumType;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** A validator that types scalar calls by the rules of a {@link FunctionTable}. */
 public abstract class TypedValidator extends SqlValidatorImpl {
     private final FunctionTable functions;
+    private Function<String, @Nullable EnumType> enums = _ -> null;
     final VolatileCall.Registry volatileCalls = new VolatileCall.Registry();
 
     protected TypedValidator(SqlOperatorTable operators, SqlValidatorCatalogReader catalog, RelDataTypeFactory types,
@@ -35,9 +37,14 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         this.functions = functions;
     }
 
+    /** Sets the lookup of enum types by their names in casts. It must precede validation. */
+    public void resolveEnumsWith(Function<String, @Nullable EnumType> lookup) {
+        enums = lookup;
+    }
+
     @Override
     public SqlNode validate(SqlNode statement) {
-        return super.validate(Objects.requireNonNull(statement.accept(new CallRewriter(functions))));
+        return super.validate(Objects.requireNonNull(statement.accept(new CallRewriter(functions, enums))));
     }
 
     /** Returns the type that the client declared for a parameter, or null if the type is to be inferred. */
@@ -100,7 +107,7 @@ public abstract class TypedValidator extends SqlValidatorImpl {
                         .commonType(rows.stream().map(row -> operand(scope, row.operand(column))).toList());
                 if (common != null && !SqlTypeUtil.inCharFamily(common)) {
                     texts.forEach(row -> row.setOperand(column,
-                            TypedCall.cast(row.operand(column), DataTypes.of(common).id())));
+                            TypedCall.cast(row.operand(column), common)));
                 }
             }
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
@@ -188,5 +189,61 @@ final class TableRightsTest {
         assertEquals(MISSING, run(ann, "SELECT v FROM shared"));
         assertEquals(DENIED, run(ann, "CREATE TABLE u (x int)"));
         assertEquals("one", run(root, "SELECT v FROM t"));
+    }
+
+    @Test
+    void aTypeIsPublicAndItsChangesReachHiddenTables() {
+        assertEquals("42501", run(bob, "CREATE TYPE e AS ENUM ('z')"));
+        assertEquals(DONE, run(ann, "CREATE TYPE e AS ENUM ('z')"));
+        assertEquals(DONE, run(root, "GRANT CREATE ON MOUNT m TO bob"));
+        assertEquals(DONE, run(root, "REVOKE ALL ON ALL TABLES IN SCHEMA public FROM PUBLIC"));
+        assertEquals(DONE, run(bob, "CREATE TABLE hidden (x e)"));
+        assertEquals("42501", run(bob, "ALTER TYPE e ADD VALUE 'a'"));
+        assertEquals("42501", run(bob, "ALTER TYPE e OWNER TO bob"));
+        assertEquals("42501", run(bob, "DROP TYPE e"));
+        assertEquals("2BP01", run(ann, "DROP TYPE e CASCADE"));
+        assertEquals(DONE, run(ann, "ALTER TYPE e ADD VALUE 'a'"));
+        assertEquals("changed 1", run(bob, "INSERT INTO hidden VALUES ('a')"));
+        assertEquals("42P01", run(ann, "SELECT * FROM hidden"));
+    }
+
+    @Test
+    void onlyTheOwnerChangesASequence() {
+        assertEquals("42P01", run(bob, "SELECT * FROM t_id_seq"));
+        assertEquals(DONE, run(ann, "GRANT INSERT ON t TO bob"));
+        assertEquals("42501", run(bob, "SELECT * FROM t_id_seq"));
+        assertEquals("null", run(bob, "SELECT last_value FROM pg_sequences"));
+        assertEquals("42501", run(bob, "SELECT setval('t_id_seq', 1)"));
+        assertEquals("42501", run(bob, "ALTER SEQUENCE t_id_seq RESTART"));
+        assertEquals("42501", run(bob, "DROP SEQUENCE t_id_seq CASCADE"));
+        assertEquals("42501", run(bob, "CREATE SEQUENCE s"));
+        assertEquals(DONE, run(ann, "CREATE SEQUENCE s"));
+        assertEquals("42P01", run(bob, "SELECT nextval('s')"));
+        assertEquals(DONE, run(ann, "GRANT USAGE ON SEQUENCE s TO bob"));
+        assertEquals("1", run(bob, "SELECT nextval('s')"));
+    }
+
+    @Test
+    void reassignOwnedTransfersEveryKindOfRelation() {
+        assertEquals(DONE, run(root, "GRANT ALL ON MOUNT m TO ann"));
+        assertEquals(DONE, run(ann, "CREATE TYPE e AS ENUM ()"));
+        assertEquals(DONE, run(ann, "CREATE SEQUENCE s"));
+        assertEquals(DONE, run(ann, "CREATE VIEW w AS SELECT v FROM t"));
+        assertEquals("42501", run(ann, "ALTER VIEW w OWNER TO bob"));
+        assertEquals("42501", run(bob, "REASSIGN OWNED BY ann TO bob"));
+        assertEquals("42704", run(root, "REASSIGN OWNED BY ann TO nobody"));
+        assertEquals(DONE, run(root, "REASSIGN OWNED BY ann TO team"));
+        assertEquals("42P01", run(ann, "SELECT * FROM w"));
+        for (String object : List.of("VIEW w", "TABLE t", "SEQUENCE s", "TYPE e")) {
+            assertEquals(DONE, run(bob, "DROP " + object));
+        }
+    }
+
+    @Test
+    void generatedKeysNeedSelect() {
+        String insert = "INSERT INTO t (v) VALUES ('x')" + SqlLexer.GENERATED_KEYS;
+        assertEquals(DONE, run(ann, "GRANT INSERT ON t TO bob"));
+        assertEquals("2", run(ann, insert));
+        assertEquals("changed 1", run(bob, insert));
     }
 }

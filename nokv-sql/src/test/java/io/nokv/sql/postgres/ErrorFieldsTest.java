@@ -17,16 +17,16 @@ class ErrorFieldsTest {
 
     @Test
     void thePositionAndTheHintAreSeparateFields() {
-        String sql = "\n  CREATE SEQUENCE s";
+        String sql = "\n  CREATE TYPE s.e AS ENUM ()";
         SqlFailure failure = assertThrows(SqlFailure.class, () -> StatementParser.parse(sql));
         Map<Character, String> fields = ErrorFields.of(failure, "ERROR", sql);
         assertEquals(
-                List.of("CREATE SEQUENCE is not supported", "Use an identity column, or CREATE TEMP SEQUENCE.", "4"),
+                List.of("a type in schema s is not supported", "Omit the schema name.", "4"),
                 List.of(fields.get('M'), fields.get('H'), fields.get('P')));
         assertEquals(
-                "CREATE SEQUENCE is not supported; use an identity column, or CREATE TEMP SEQUENCE (line 2, column 3)",
+                "a type in schema s is not supported; omit the schema name (line 2, column 3)",
                 failure.getMessage());
-        assertEquals("CREATE SEQUENCE is not supported (line 2, column 3)",
+        assertEquals("a type in schema s is not supported (line 2, column 3)",
                 ErrorFields.of(failure, "ERROR", null).get('M'));
     }
 

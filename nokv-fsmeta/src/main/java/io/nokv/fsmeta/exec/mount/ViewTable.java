@@ -19,14 +19,17 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of stored views. They are among the settings of their mount. Thread-safe. */
@@ -37,25 +40,56 @@ public final class ViewTable implements StoredViews {
     }
 
     private final TxnRunner runner;
-    private final Attempts attempts;
+    /** The caller's transaction, or null if each change commits at once. */
+    private final @Nullable Txn open;
     private final Mounts mounts;
     private final Users users;
     private final Gate reading;
-    private final Gate changing;
+    private final Consumer<Consumer<Txn>> changing;
 
     public ViewTable(TxnRunner runner, Attempts attempts, Mounts mounts, Users users, Gate reading, Gate changing) {
         this.runner = runner;
-        this.attempts = attempts;
+        this.open = null;
         this.mounts = mounts;
         this.users = users;
         this.reading = reading;
-        this.changing = changing;
+        this.changing = change -> changing.pass(() -> attempts.run(txn -> {
+            change.accept(txn);
+            return true;
+        }));
+    }
+
+    /** Creates the views of a transaction, for use by its thread. */
+    public ViewTable(TxnRunner runner, Txn open, Mounts mounts, Users users, Gate gate, Runnable afterWrite) {
+        this.runner = runner;
+        this.open = open;
+        this.mounts = mounts;
+        this.users = users;
+        this.reading = gate;
+        this.changing = change -> gate.pass(() -> {
+            change.accept(open);
+            afterWrite.run();
+            return true;
+        });
+    }
+
+    private boolean isWritten(long mount, String name) {
+        byte[] key = Keys.view(mount, name);
+        // A deleted key has no written value.
+        return open != null && (open.written(key) != null
+                || (open.get(key) == null && runner.viewAt(open.version()).get(key) != null));
+    }
+
+    /** Returns the latest committed view, or the transaction's own change of it. */
+    private Optional<StoredView> newest(String mount, String name) {
+        NamespaceReads latest = mounts.reads(runner.latest(), mount);
+        return find(open != null && isWritten(latest.mount, name) ? mounts.reads(open, mount) : latest, name);
     }
 
     @Override
     public @Nullable StoredView find(String mount, String name) {
         return isValidName(name)
-                ? reading.pass(() -> find(mounts.reads(runner.latest(), mount), name)).orElse(null)
+                ? reading.pass(() -> newest(mount, name)).orElse(null)
                 : null;
     }
 
@@ -85,7 +119,15 @@ public final class ViewTable implements StoredViews {
 
     @Override
     public List<StoredView> list(String mount) {
-        return reading.pass(() -> list(mounts.reads(runner.latest(), mount)));
+        return reading.pass(() -> {
+            NamespaceReads latest = mounts.reads(runner.latest(), mount);
+            return open == null
+                    ? list(latest)
+                    : Stream.concat(list(latest).stream().filter(view -> !isWritten(latest.mount, view.name())),
+                            list(mounts.reads(open, mount)).stream()
+                                    .filter(view -> isWritten(latest.mount, view.name())))
+                            .sorted(Comparator.comparing(StoredView::name)).toList();
+        });
     }
 
     @Override
@@ -134,19 +176,27 @@ public final class ViewTable implements StoredViews {
 
     @Override
     public void drop(String mount, String name) {
-        changing.pass(() -> attempts.run(txn -> {
-            NamespaceReads reads = mounts.reads(txn, mount);
-            txn.delete(Keys.view(reads.mount, name));
-            return name;
-        }));
+        changing.accept(txn -> txn.delete(Keys.view(mounts.number(txn, mount), name)));
+    }
+
+    @Override
+    public void setOwner(String mount, String name, long owner) {
+        write(mount, name, false, reads -> {
+            StoredView old = require(reads, name);
+            return new StoredView(name, old.query(), old.columns(), owner, old.readers());
+        });
+    }
+
+    private static StoredView require(NamespaceReads reads, String name) {
+        return find(reads, name)
+                .orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND, "there is no view " + name));
     }
 
     @Override
     public void setReaders(String mount, String name, List<String> names, boolean grant) {
         Set<Long> named = names.stream().map(this::idOf).collect(Collectors.toSet());
         write(mount, name, !grant, reads -> {
-            StoredView old = find(reads, name)
-                    .orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND, "there is no view " + name));
+            StoredView old = require(reads, name);
             Set<Long> readers = new TreeSet<>(old.readers());
             if (grant) {
                 readers.addAll(named);
@@ -181,7 +231,7 @@ public final class ViewTable implements StoredViews {
 
     /** @param onlyRevokes whether the change is also allowed in a retired mount and on a full disk */
     private void write(String mount, String name, boolean onlyRevokes, Function<NamespaceReads, StoredView> next) {
-        changing.pass(() -> attempts.run(txn -> {
+        changing.accept(txn -> {
             NamespaceReads reads = mounts.reads(txn, mount);
             if (!onlyRevokes) {
                 mounts.admit(txn, reads.mount, mount);
@@ -195,7 +245,6 @@ public final class ViewTable implements StoredViews {
                                 + StoredView.MAX_BYTES + " bytes");
             }
             txn.put(Keys.view(reads.mount, name), row);
-            return name;
-        }));
+        });
     }
 }

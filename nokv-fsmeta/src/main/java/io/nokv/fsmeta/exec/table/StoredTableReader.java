@@ -193,6 +193,13 @@ public class StoredTableReader implements TableReader {
         });
     }
 
+    @Override
+    public final long latestReservedValues(StoredTable table, long sequence) {
+        byte[] key = sequenceKey(table, sequence);
+        byte[] row = call(() -> newest(key).get(key));
+        return row == null ? reservedValues(table, sequence) : NumberRecord.decode(row, RowKind.TABLE_DATA);
+    }
+
     static NamespaceException changed(StoredTable table) {
         return new NamespaceException(Reason.CONFLICT,
                 "conflict with a concurrent change or removal of table " + table.name());

@@ -366,4 +366,9 @@ public final class TableChanges extends StoredTableReader implements TableWriter
             context.budget.setLimit(mount, bytes);
         });
     }
+
+    @Override
+    public boolean hasFormat(int format) {
+        return call(() -> runner.pendingUpgrade(format) == null);
+    }
 }

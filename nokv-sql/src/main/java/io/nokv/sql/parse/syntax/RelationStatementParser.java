@@ -1,6 +1,7 @@
 package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.SequenceOptions;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
@@ -77,7 +78,7 @@ final class RelationStatementParser {
             boolean ifExists = in.accept("IF", "EXISTS");
             return switch (kind) {
                 case "VIEW" -> new RelationStatement.DropViews(removed(), ifExists);
-                case "SEQUENCE" -> new RelationStatement.DropSequences(removed(), ifExists);
+                case "SEQUENCE" -> new RelationStatement.DropSequences(in.list(() -> name(in)), ifExists, behavior(in));
                 default -> new RelationStatement.DropTables(in.list(() -> name(in)), ifExists, behavior(in));
             };
         }
@@ -93,11 +94,11 @@ final class RelationStatementParser {
         if (in.accept("SEQUENCE")) {
             boolean ifNotExists = in.accept("IF", "NOT", "EXISTS");
             String name = newName();
-            if (!temporary) {
-                throw in.unsupported("CREATE SEQUENCE", start)
-                        .withHint("use an identity column, or CREATE TEMP SEQUENCE");
+            SequenceOptions options = new SequenceParser(in).ofSequence();
+            if (temporary && options.ownedBy() != null) {
+                throw in.unsupported("OWNED BY for a temporary sequence", start);
             }
-            return new RelationStatement.CreateSequence(SequenceParser.options(in, lower(name), "bigint"), ifNotExists);
+            return new RelationStatement.CreateSequence(lower(name), temporary, options, ifNotExists);
         }
         in.expect("TABLE");
         return table(start);
@@ -243,7 +244,8 @@ final class RelationStatementParser {
                 : List.of();
         if (in.accept("WITH")) {
             in.expect("(", "SECURITY_INVOKER");
-            if (in.accept("=") && !in.accept("TRUE") && !in.accept("ON")) {
+            if (in.accept("=") && !in.accept("TRUE") && !in.accept("ON")
+                    && !(in.is(Token.Kind.STRING) && Set.of("true", "on").contains(in.string()))) {
                 throw in.unsupported("a view with the rights of its owner");
             }
             in.expect(")");

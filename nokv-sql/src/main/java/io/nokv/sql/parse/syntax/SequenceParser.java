@@ -1,72 +1,123 @@
 package io.nokv.sql.parse.syntax;
 
-import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.SequenceOptions;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.Alteration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
 
 /** The parser for the options of a sequence or an identity column. */
 final class SequenceParser {
-    private static final Map<String, Long> MAX_OF_TYPE = Map.of("SMALLINT", (long) Short.MAX_VALUE, "INT2",
-            (long) Short.MAX_VALUE, "INTEGER", (long) Integer.MAX_VALUE, "INT", (long) Integer.MAX_VALUE, "INT4",
-            (long) Integer.MAX_VALUE, "BIGINT", Long.MAX_VALUE, "INT8", Long.MAX_VALUE);
-    private static final Set<String> NUMBERS = Keywords.words("INCREMENT MINVALUE MAXVALUE START CACHE");
+    private static final Set<String> NUMBERS = Keywords.words("INCREMENT MINVALUE MAXVALUE START CACHE RESTART");
 
-    private SequenceParser() {}
+    private final TokenStream in;
+    private final Map<String, OptionalLong> numbers = new HashMap<>();
+    private Column.@Nullable Type type;
+    private @Nullable Boolean cycles;
+    private @Nullable String name;
+    private @Nullable List<String> ownedBy;
 
-    /**
-     * Reads any number of options.
-     *
-     * @param type the type of the values, unless an option names another
-     */
-    static SequenceDefinition options(TokenStream in, String name, String type) {
-        Map<String, Long> given = new HashMap<>();
-        boolean cycles = false;
-        while (true) {
-            SqlParserPos position = in.position();
-            String option = in.key();
-            if (NUMBERS.contains(option)) {
-                in.next();
-                in.acceptUnlisted(option.equals("START") ? "WITH" : "BY");
-                if (given.put(option, number(in)) != null) {
-                    throw in.invalid("conflicting or redundant options", position);
-                }
-            } else if (in.accept("AS")) {
-                type = in.name();
-            } else if (in.accept("CYCLE")) {
-                cycles = true;
-            } else if (!in.accept("NO", "CYCLE") && !in.accept("NO", "MINVALUE") && !in.accept("NO", "MAXVALUE")) {
-                in.reject("OWNED", "BY");
-                return definition(name, type, given, cycles);
+    SequenceParser(TokenStream in) {
+        this.in = in;
+    }
+
+    /** Reads the options of CREATE SEQUENCE or ALTER SEQUENCE. */
+    SequenceOptions ofSequence() {
+        while (!in.isEnd()) {
+            if (in.accept("OWNED", "BY")) {
+                ownedBy = in.accept("NONE") ? List.of() : in.tableName().names;
+            } else {
+                option();
             }
         }
+        return options();
     }
 
-    static SequenceDefinition defaults(String name, String type) {
-        return definition(name, type, Map.of(), false);
-    }
-
-    private static SequenceDefinition definition(String name, String type, Map<String, Long> given, boolean cycles) {
-        Long largest = MAX_OF_TYPE.get(type.toUpperCase(Locale.ROOT));
-        if (largest == null) {
-            throw SqlState.INVALID_PARAMETER
-                    .failure("the type of a sequence or identity column must be smallint, integer or bigint, not "
-                            + type);
+    /** Reads the options in parentheses that may follow AS IDENTITY. */
+    SequenceOptions ofIdentity() {
+        if (in.accept("(")) {
+            while (!in.accept(")")) {
+                if (in.acceptUnlisted("SEQUENCE", "NAME")) {
+                    name = RelationStatementParser.name(in).name();
+                } else {
+                    option();
+                }
+            }
         }
-        long increment = given.getOrDefault("INCREMENT", 1L);
-        long min = given.getOrDefault("MINVALUE", increment > 0 ? 1 : -largest - 1);
-        long max = given.getOrDefault("MAXVALUE", increment > 0 ? largest : -1);
-        if (min < -largest - 1 || max > largest) {
-            throw SqlState.INVALID_PARAMETER.failure("MINVALUE or MAXVALUE is out of range for the type " + type);
-        }
-        long start = given.getOrDefault("START", increment > 0 ? min : max);
-        return new SequenceDefinition(name, null, start, start, increment, min, max, cycles);
+        return options();
     }
 
-    static long number(TokenStream in) {
+    /** Returns whether ALTER COLUMN continues with a change of the column's sequence. */
+    boolean isAtAlteration() {
+        return in.is("RESTART") || (in.is("SET") && (NUMBERS.contains(in.peek(1).key())
+                || Set.of("GENERATED", "NO", "CYCLE").contains(in.peek(1).key())));
+    }
+
+    Alteration alteration(String column) {
+        TableDefinition.Identity identity = null;
+        while (isAtAlteration()) {
+            if (in.accept("SET") && in.accept("GENERATED")) {
+                identity = generated(in);
+            } else {
+                option();
+            }
+        }
+        return new Alteration.AlterSequence(column, identity, options());
+    }
+
+    /** Reads ALWAYS or BY DEFAULT. */
+    static TableDefinition.Identity generated(TokenStream in) {
+        if (in.accept("BY", "DEFAULT")) {
+            return TableDefinition.Identity.BY_DEFAULT;
+        }
+        in.expect("ALWAYS");
+        return TableDefinition.Identity.ALWAYS;
+    }
+
+    private SequenceOptions options() {
+        return new SequenceOptions(type, Map.copyOf(numbers), cycles, name, ownedBy);
+    }
+
+    private void option() {
+        SqlParserPos position = in.position();
+        boolean negated = in.accept("NO");
+        String option = in.key();
+        if (in.accept("CYCLE")) {
+            cycles = !negated;
+        } else if (!negated && in.accept("AS")) {
+            type = type(in.name());
+        } else if (NUMBERS.contains(option) && (!negated || option.endsWith("VALUE"))) {
+            in.next();
+            boolean hasValue = !negated && (in.acceptUnlisted(option.endsWith("START") ? "WITH" : "BY")
+                    || !option.equals("RESTART") || in.is(Token.Kind.NUMBER) || in.is("-") || in.is("+"));
+            if (numbers.put(option, hasValue ? OptionalLong.of(number(in)) : OptionalLong.empty()) != null) {
+                throw in.invalid("conflicting or redundant options", position);
+            }
+        } else {
+            throw in.error("an option of a sequence");
+        }
+    }
+
+    /** Returns the type with a name, or fails with 22023 if a sequence cannot have it. */
+    static Column.Type type(String name) {
+        return switch (name.toUpperCase(Locale.ROOT)) {
+            case "SMALLINT", "INT2" -> Column.Type.SMALLINT;
+            case "INTEGER", "INT", "INT4" -> Column.Type.INTEGER;
+            case "BIGINT", "INT8" -> Column.Type.BIGINT;
+            default -> throw SqlState.INVALID_PARAMETER.failure(
+                    "the type of a sequence or identity column must be smallint, integer or bigint, not " + name);
+        };
+    }
+
+    private static long number(TokenStream in) {
         String sign = in.acceptUnlisted("-") ? "-" : "";
         in.acceptUnlisted("+");
         if (!in.is(Token.Kind.NUMBER)) {

@@ -33,7 +33,7 @@ public final class StatementParser {
     public static final int MAX_BYTES = 1 << 20;
 
     private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE", "TRUNCATE",
-            "ANALYZE", "ANALYSE", "VACUUM", "COMMENT");
+            "ANALYZE", "ANALYSE", "VACUUM", "COMMENT", "REASSIGN");
 
     private static final Pattern INTO = Pattern.compile("INTO", Pattern.CASE_INSENSITIVE | Pattern.LITERAL);
 
@@ -133,6 +133,10 @@ public final class StatementParser {
         RelationStatementParser relations = new RelationStatementParser(in);
         if (relations.applies()) {
             return relations.statement();
+        }
+        RelationStatement ofObject = new ObjectStatementParser(in).statement();
+        if (ofObject != null) {
+            return ofObject;
         }
         UnsupportedStatements.reject(in);
         Function<TokenStream, SessionCommand> command = SessionCommandParser.RULES.get(in.key());

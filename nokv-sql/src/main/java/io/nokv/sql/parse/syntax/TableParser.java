@@ -1,6 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
-import io.nokv.sql.catalog.SequenceDefinition;
+import io.nokv.sql.catalog.SequenceOptions;
 import io.nokv.sql.catalog.TableDefinition.Identity;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
@@ -61,8 +61,7 @@ final class TableParser {
             return new Alteration.RenameTable(name());
         }
         if (in.accept("OWNER", "TO")) {
-            return new Alteration.SetOwner(in.acceptUnlisted("CURRENT_USER") || in.acceptUnlisted("SESSION_USER")
-                    || in.acceptUnlisted("CURRENT_ROLE") ? null : in.name());
+            return new Alteration.SetOwner(ObjectStatementParser.owner(in));
         }
         String verb = in.key();
         if (!Set.of("DROP", "RENAME", "ALTER").contains(verb) || in.isAhead("ALTER", "CONSTRAINT")) {
@@ -93,15 +92,16 @@ final class TableParser {
         if (in.accept("TYPE") || in.accept("SET", "DATA", "TYPE")) {
             return new Alteration.SetType(column, type(column), in.accept("USING") ? expression() : null);
         }
-        if (in.accept("RESTART")) {
-            return new Alteration.Restart(column,
-                    in.accept("WITH") || !(in.isEnd() || in.is(",")) ? SequenceParser.number(in) : null);
+        SequenceParser sequence = new SequenceParser(in);
+        if (sequence.isAtAlteration()) {
+            return sequence.alteration(column);
         }
         if (in.acceptUnlisted("DROP", "IDENTITY")) {
             return new Alteration.DropIdentity(column, in.accept("IF", "EXISTS"));
         }
-        in.reject("ADD", "GENERATED");
-        in.reject("SET", "GENERATED");
+        if (in.acceptUnlisted("ADD", "GENERATED")) {
+            return new Alteration.AddIdentity(column, SequenceParser.generated(in), identity(in.position()));
+        }
         boolean sets = !in.accept("DROP");
         if (sets) {
             in.expect("SET");
@@ -140,7 +140,7 @@ final class TableParser {
         }
         Constraint constraint = null;
         if (in.acceptUnlisted("CHECK", "(")) {
-            constraint = new RelationStatement.CheckSpec(name, expression());
+            constraint = new RelationStatement.CheckSpec(name, expression(), null);
             in.expect(")");
         } else if (in.is("UNIQUE") || in.isAhead("PRIMARY", "KEY")) {
             boolean primary = in.is("PRIMARY");
@@ -168,7 +168,7 @@ final class TableParser {
         String serial = SERIALS.get(in.key());
         in.skip(serial == null ? 0 : 1);
         String type = serial == null ? type(name) : serial;
-        SequenceDefinition sequence = serial == null ? null : SequenceParser.defaults(name, type);
+        SequenceOptions sequence = serial == null ? null : SequenceOptions.NONE.orType(SequenceParser.type(type));
         List<Constraint> constraints = new ArrayList<>();
         Identity identity = Identity.NONE;
         boolean notNull = false;
@@ -185,8 +185,8 @@ final class TableParser {
             } else if (in.accept("DEFAULT")) {
                 initial = expression();
             } else if (in.accept("GENERATED")) {
-                identity = in.accept("BY", "DEFAULT") ? Identity.BY_DEFAULT : Identity.ALWAYS;
-                sequence = identity(name, type, identity, position);
+                identity = SequenceParser.generated(in);
+                sequence = identity(position).orType(SequenceParser.type(type));
             } else if (!in.accept("NULL")) {
                 return new ColumnSpec(name, type, notNull || sequence != null, initial, sequence, identity,
                         constraints);
@@ -194,21 +194,13 @@ final class TableParser {
         }
     }
 
-    private SequenceDefinition identity(String column, String type, Identity identity, SqlParserPos start) {
-        if (identity == Identity.ALWAYS) {
-            in.expect("ALWAYS");
-        }
+    private SequenceOptions identity(SqlParserPos start) {
         in.expect("AS");
         if (in.is("(")) {
             throw in.unsupported("a generated column", start);
         }
         in.expect("IDENTITY");
-        if (!in.accept("(")) {
-            return SequenceParser.defaults(column, type);
-        }
-        SequenceDefinition sequence = SequenceParser.options(in, column, type);
-        in.expect(")");
-        return sequence;
+        return new SequenceParser(in).ofIdentity();
     }
 
     /** Reads the type of a column, and returns its text. */

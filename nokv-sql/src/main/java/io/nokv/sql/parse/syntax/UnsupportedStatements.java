@@ -11,7 +11,7 @@ final class UnsupportedStatements {
     private static final List<List<String>> COMMANDS = phrases(
             """
                     CALL, CHECKPOINT, CLUSTER, COMMENT ON, COMMIT PREPARED, DO, IMPORT FOREIGN SCHEMA, LOAD,
-                    NOTIFY, REASSIGN OWNED, REFRESH MATERIALIZED VIEW, REINDEX, ROLLBACK PREPARED, SECURITY LABEL,
+                    NOTIFY, REFRESH MATERIALIZED VIEW, REINDEX, ROLLBACK PREPARED, SECURITY LABEL,
                     SET TRANSACTION SNAPSHOT, UPSERT, ALTER INDEX, ALTER SYSTEM, ALTER SESSION,
                     ALTER DEFAULT PRIVILEGES, ALTER LARGE OBJECT""");
     /** The objects of CREATE, ALTER and DROP. A longer name precedes its prefix. */

@@ -139,6 +139,11 @@ final class UserStatementParser {
         if (!in.accept("ON")) {
             return new UserStatement.Membership(names, grantees(grants), grants);
         }
+        if (in.is("SEQUENCE") && in.isName(1) && !in.is(1, grants ? "TO" : "FROM")) {
+            in.next();
+            return new RelationStatement.GrantSequences(
+                    onRelations(grants, names.stream().map(name -> name.equals("usage") ? "insert" : name).toList()));
+        }
         if (names.equals(List.of("create"))) {
             return create(grants);
         }
@@ -187,7 +192,7 @@ final class UserStatementParser {
         }
     }
 
-    private RelationStatement onRelations(boolean grants, List<String> names) {
+    private RelationStatement.Grant onRelations(boolean grants, List<String> names) {
         int privileges = 0;
         for (String name : names) {
             Integer bits = name.equalsIgnoreCase("ALL")

@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -112,6 +113,28 @@ class GeneratedKeysTest {
                     () -> s.executeUpdate("DELETE FROM entries", new int[]{1})).getSQLState());
             assertEquals("42703", assertThrows(SQLException.class,
                     () -> c.prepareStatement("DELETE FROM entries", new String[]{"nickname"})).getSQLState());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "OURS"})
+    void theIdentityOfAnInsertIsItsKey(Way way) throws SQLException {
+        try (OpenWay open = way.open(directory); Connection c = open.connect(); Statement s = c.createStatement()) {
+            s.execute("CREATE TABLE keyed (v text, id bigint GENERATED ALWAYS AS IDENTITY)");
+            assertEquals(2,
+                    s.executeUpdate("INSERT INTO keyed VALUES ('a'), ('b'); -- two", Statement.RETURN_GENERATED_KEYS));
+            assertEquals("[1, 2]", column(s.getGeneratedKeys()).toString());
+            try (PreparedStatement p = c.prepareStatement("INSERT INTO keyed VALUES (?)",
+                    Statement.RETURN_GENERATED_KEYS)) {
+                p.setString(1, "c");
+                assertEquals(1, p.executeUpdate());
+                assertEquals("[3]", column(p.getGeneratedKeys()).toString());
+                p.addBatch();
+                p.addBatch();
+                assertEquals("[1, 1]", Arrays.toString(p.executeBatch()));
+                assertFalse(p.getGeneratedKeys().next(), "a batch returns no keys");
+            }
+            s.execute("DROP TABLE keyed");
         }
     }
 }

@@ -28,6 +28,9 @@ def dump():
     try:
         psql("TRUNCATE dumped;\n" + pg_dump("-t", "dumped"))
         equal("1|cat\n2|\n", psql("SELECT * FROM dumped ORDER BY id"))
+        psql("DROP TABLE dumped;\n" + run(sys.argv[1], "-t", "dumped"))
+        equal("t\n", psql("INSERT INTO dumped DEFAULT VALUES RETURNING id > 2"))
+        assert "CREATE SEQUENCE nokv.dumped_id_seq" in run(sys.argv[1], "--schema-only")
     finally:
         psql("DROP TABLE dumped")
 

@@ -1,0 +1,172 @@
+package io.nokv.sql.engine;
+
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.StoredText;
+import io.nokv.sql.pgcatalog.Identifiers;
+import io.nokv.sql.table.KeyCodec;
+import io.nokv.sql.type.EnumType;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The statements about enum types. A table has a copy of each type that its columns use, so a change of the type replaces those definitions too. Each
+ * method runs inside {@link DefinitionRun#atomically}.
+ */
+record EnumCommands(SessionContext context, SessionPlans plans, DefinitionRun run, TableCommands tables) {
+    /** Returns the definition that stores a type, or fails with 42704. */
+    static TableDefinition require(NamespaceView view, String mount, RelationStatement.Name name) {
+        TableDefinition type = name.mayBeStored()
+                ? StoredTables.find(view, mount, name.name(), TableDefinition.Kind.TYPE)
+                : null;
+        if (type == null) {
+            throw SqlState.UNDEFINED_OBJECT.failure("type \"" + name.name() + "\" does not exist");
+        }
+        return type;
+    }
+
+    /** Returns the lower-case names of the types that a table's columns, defaults and checks use. */
+    private static List<String> usedBy(TableDefinition table) {
+        return table.kind() != TableDefinition.Kind.TABLE
+                ? List.of()
+                : Stream.concat(table.enums().stream().map(type -> TableDraft.lower(type.name())),
+                        table.expressions().flatMap(text -> StoredText.ofExpression(text).types().stream())).distinct()
+                        .toList();
+    }
+
+    /** Makes the commit of a table's definition conflict with a concurrent change of a type that it uses, as the write of a row would. */
+    static void dependOnTypes(TableWriter writer, TableDefinition table, long tableId) {
+        for (String name : usedBy(table)) {
+            StoredTable type = writer.find(name);
+            if (type != null) {
+                writer.forConstraints().write(type, type.rowSpace(),
+                        List.of(new TableWriter.Write(KeyCodec.of(Column.Type.BIGINT, tableId), null, null)));
+            }
+        }
+    }
+
+    private String mount() {
+        return context.options().mount();
+    }
+
+    void apply(RelationStatement.OfType statement) {
+        switch (statement) {
+            case RelationStatement.CreateEnum(String label, List<String> values) -> {
+                StoredTable type = TableCommands
+                        .storage(tables.create(TableDefinition.ofEnum(EnumType.create(requireFree(label), values))));
+                run.writer(mount()).setAccess(type, type.owner(),
+                        List.of(new StoredTable.Access(StoredTable.PUBLIC, StoredTable.SELECT)));
+            }
+            case RelationStatement.AddEnumValue add -> alter(add.name(),
+                    type -> add.ifNotExists() && type.has(add.value())
+                            ? type
+                            : type.withLabel(add.value(), add.neighbor(), add.before()),
+                    _ -> false);
+            case RelationStatement.RenameEnumValue rename ->
+                alter(rename.name(), type -> type.withRenamedLabel(rename.value(), rename.newValue()),
+                        text -> text.mentions(rename.value()));
+            case RelationStatement.RenameType rename ->
+                alter(rename.name(), type -> type.withName(requireFree(rename.newLabel())),
+                        text -> text.types().contains(rename.name().name()));
+            case RelationStatement.DropTypes drop -> drop.names().stream().distinct().forEach(name -> drop(name, drop));
+        }
+    }
+
+    private String requireFree(String label) {
+        if (tables.isTaken(TableDraft.lower(label))) {
+            throw SqlState.DUPLICATE_OBJECT
+                    .failure("type \"" + label + "\" already exists, or a relation has its name");
+        }
+        return label;
+    }
+
+    private TableDefinition locked(RelationStatement.Name name) {
+        return tables.locked(TableCommands.storage(require(run.txn(), mount(), name)), StoredTable.OWN);
+    }
+
+    /** Returns the tables that use a type, including those that the user cannot see. */
+    private List<TableDefinition> dependents(TableDefinition type) {
+        return run.txn().tables(mount()).forConstraints().list().stream()
+                .map(table -> DefinitionCodec.decode(mount(), table))
+                .filter(table -> usedBy(table).contains(type.name())).toList();
+    }
+
+    private String describe(TableDefinition table) {
+        return run.txn().tables(mount()).find(table.name()) == null ? "another user's table" : "table " + table.label();
+    }
+
+    /** @param breaks tests whether the change would invalidate an expression */
+    private void alter(RelationStatement.Name name, UnaryOperator<EnumType> change, Predicate<StoredText> breaks) {
+        TableDefinition holder = locked(name);
+        EnumType old = holder.enums().getFirst();
+        EnumType changed = change.apply(old);
+        if (changed.equals(old)) {
+            return;
+        }
+        TableWriter writer = run.writer(mount()).forConstraints();
+        for (TableDefinition table : dependents(holder)) {
+            StoredTable stored = TableCommands.storage(table);
+            run.lock(stored);
+            TableDefinition next = retyped(table, old, changed);
+            if (next.expressions().map(StoredText::ofExpression)
+                    .filter(text -> text.onlyString() == null || !text.types().isEmpty()).anyMatch(breaks)) {
+                throw SqlState.DEPENDENT_OBJECTS
+                        .failure("cannot change type " + old.name() + ", because a check or default of "
+                                + describe(table) + " contains the old name")
+                        .withHint("drop that check or default, and add it again afterwards");
+            }
+            writer.alter(new StoredTable(stored.id(), stored.name(), 0, stored.owner(), stored.grants(),
+                    stored.spaces(), stored.sequences(), stored.otherNames(), DefinitionCodec.encode(next)));
+        }
+        tables.replace(holder, TableDefinition.ofEnum(changed), Set.of());
+    }
+
+    /** Returns a table with the next version of a type. The ranks stay, so no row changes. */
+    private static TableDefinition retyped(TableDefinition table, EnumType old, EnumType changed) {
+        UnaryOperator<String> relabel = label -> changed.withRank(old.parse(label, ZoneOffset.UTC).rank()).label();
+        List<TableColumn> columns = new ArrayList<>(table.columns());
+        List<TableDefinition.Field> fields = new ArrayList<>(table.fields());
+        for (int i = 0; i < columns.size(); i++) {
+            if (old.equals(columns.get(i).enumType())) {
+                TableDefinition.Field field = fields.get(i);
+                String label = field.initial() == null ? null : StoredText.ofExpression(field.initial()).onlyString();
+                columns.set(i, columns.get(i).withEnum(changed));
+                fields.set(i,
+                        new TableDefinition.Field(field.id(), field.label(),
+                                label == null ? field.initial() : Identifiers.literal(relabel.apply(label)),
+                                field.missing() == null ? null : relabel.apply(field.missing()), field.identity(),
+                                field.sequence()));
+            }
+        }
+        return table.with(columns, fields, table.checks());
+    }
+
+    private void drop(RelationStatement.Name name, RelationStatement.DropTypes statement) {
+        if (statement.ifExists() && (!name.mayBeStored() || plans.enumType(name.name()) == null)) {
+            return;
+        }
+        TableDefinition type = locked(name);
+        List<TableDefinition> dependents = dependents(type);
+        if (!dependents.isEmpty()) {
+            throw SqlState.DEPENDENT_OBJECTS
+                    .failure("cannot drop type " + type.label() + ", because " + describe(dependents.getFirst())
+                            + " depends on it")
+                    .withHint((statement.cascades() ? "CASCADE does not drop columns; " : "")
+                            + "drop or convert the columns first");
+        }
+        run.writer(mount()).drop(TableCommands.storage(type));
+    }
+}
