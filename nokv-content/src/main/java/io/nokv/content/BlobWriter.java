@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,7 @@ final class BlobWriter implements AutoCloseable {
     /** A range of the file that follows the previous one in the buffer. */
     private record Run(long offset, int length) {}
 
-    private record Upload(Transfer<BlobId> transfer, int reservedBytes) {}
+    private record Upload(Transfer<BlobId> transfer, ByteBuffer bytes, int reservedBytes) {}
 
     private final MountContents contents;
     private final long near;
@@ -121,7 +122,9 @@ final class BlobWriter implements AutoCloseable {
             }
             reservedBytes = newCapacity;
         }
-        buffer = Arrays.copyOf(buffer, newCapacity + (int) BlobFormat.checksumBytes(newCapacity));
+        byte[] larger = contents.uploadArrays().take(newCapacity + (int) BlobFormat.checksumBytes(newCapacity));
+        System.arraycopy(buffer, 0, larger, 0, filled);
+        buffer = larger;
         capacity = newCapacity;
         return true;
     }
@@ -146,7 +149,7 @@ final class BlobWriter implements AutoCloseable {
             store.write(blob, bytes, length);
             return blob;
         });
-        inFlight.add(new Upload(transfer, reservedBytes));
+        inFlight.add(new Upload(transfer, ByteBuffer.wrap(bytes), reservedBytes));
         if (inBackground) {
             contents.background().transfers().execute(transfer);
         }
@@ -162,6 +165,9 @@ final class BlobWriter implements AutoCloseable {
         oldest.transfer.await();
         inFlight.remove();
         memory.release(oldest.reservedBytes);
+        if (oldest.reservedBytes == contents.options().blobBytes()) {
+            contents.uploadArrays().offer(oldest.bytes);
+        }
     }
 
     /** Returns the number of extents of the blobs that were filled since the last flush. */

@@ -196,7 +196,6 @@ class ReadWriteTest {
             for (int at = 0; at < model.length; at += 10_000) {
                 pending.write(ByteBuffer.wrap(model, at, 10_000), at);
             }
-            Await.until("four uploads", () -> blobSizes(files).size() == 4);
             Arrays.fill(model, 0, 75_000, (byte) 1);
             pending.write(ByteBuffer.wrap(model, 0, 75_000), 0);
             change(files, inode, new ContentChange.Write(pending.seal()));
@@ -220,6 +219,17 @@ class ReadWriteTest {
             pending.committed();
         }
         assertArrayEquals(model, files.readAll(inode, 0));
+    }
+
+    @Test
+    void aWriterThatReusesItsArraysStoresTheRightBytes(@TempDir Path blobs) throws IOException {
+        try (MountContents large = database.mount(MountStorage.NONE.withBlobStore(blobs.toString()),
+                ContentOptions.DEFAULT.withBlobBytes(1_100_000))) {
+            for (int size : new int[]{9_000_000, 1_200_000}) {
+                byte[] model = bytes(size, size);
+                assertArrayEquals(model, large.readAll(createFile(large, "/" + size, model), 0));
+            }
+        }
     }
 
     @Test

@@ -41,6 +41,9 @@ class GatewayArgumentsTest {
             fails(2, "not a directory", "fuse", keys, "--addr", address);
             fails(2, "--name-cache", "fuse", directory.toString(), "--snapshot", "v1", "--name-cache", "1s", "--addr",
                     address);
+            fails(2, "needs --cache-dir", "fuse", directory.toString(), "--cache-size", "1G", "--addr", address);
+            fails(2, "inside the mount point", "fuse", directory.toString(), "--cache-dir",
+                    directory.resolve("a/b").toString(), "--addr", address);
             fails(2, "BUCKET=PATH@SNAPSHOT", "s3", "--addr", address, "--anonymous", "--snapshot", "v1");
             fails(2, "repeats", "s3", "--addr", address, "--anonymous", "--snapshot", "one=/a@v1", "--snapshot",
                     "one=/b@v1");
