@@ -30,7 +30,7 @@ public final class ImportBenchmark implements Callable<Integer> {
 
     /** The measurements. */
     enum Part {
-        DUC, STATX, BUCKET, POSTGRESQL
+        DUC, STATX, BUCKET, POSTGRESQL, OWNERS
     }
 
     @Option(names = "--parts", split = ",", defaultValue = "DUC,STATX,BUCKET", description = "Some of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). DUC needs Debian's package duc-nox.")
@@ -60,6 +60,10 @@ public final class ImportBenchmark implements Callable<Integer> {
                     case STATX -> scans.withSlowStatx();
                     case BUCKET -> scans.ofSlowBucket();
                     case POSTGRESQL -> besidePostgres(tree);
+                    case OWNERS -> {
+                        imported(tree, directory.resolve("owners"));
+                        OwnerQueries.measure(directory.resolve("owners"));
+                    }
                 }
                 System.out.println();
             }

@@ -36,6 +36,7 @@ import io.nokv.server.cli.transfer.LoadCommand;
 import io.nokv.server.cli.transfer.MarkRestoredCommand;
 import io.nokv.server.cli.transfer.PullCommand;
 import io.nokv.server.cli.transfer.PushCommand;
+import io.nokv.server.cli.transfer.RecheckCommand;
 import io.nokv.server.cli.transfer.RestoreCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -61,7 +62,8 @@ final class NokvCommand implements Runnable {
                     List.of(QuickstartCommand.class, SqlCommand.class, ServerCommand.class, VersionCommand.class,
                             HelpCommand.class)),
             new Group("Index existing storage",
-                    List.of(ImportCommand.class, LoadCommand.class, ExportCommand.class, RelayCommand.class,
+                    List.of(ImportCommand.class, LoadCommand.class, ExportCommand.class, RecheckCommand.class,
+                            RelayCommand.class,
                             McpCommand.class)),
             new Group("Version datasets",
                     List.of(PushCommand.class, PullCommand.class, SnapshotCommand.class, DraftCommand.class)),

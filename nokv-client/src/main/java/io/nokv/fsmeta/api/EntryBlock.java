@@ -13,7 +13,12 @@ import java.util.Set;
 public final class EntryBlock {
     /** Numbers of an entry: as in {@link Entry} and {@link Attributes}, a type as its {@link FileType#code}. */
     public enum Field {
-        PARENT, INODE, TYPE, SIZE, MODE, UID, GID, LINK_COUNT, ATIME, MTIME, CTIME, CREATED, VERSION;
+        PARENT, INODE, TYPE, SIZE, MODE, UID, GID, LINK_COUNT, ATIME, MTIME, CTIME, CREATED, VERSION,
+        // The source facts. The two names are codes of the block's texts, and the flags are 0 or 1.
+        ALLOCATED_BYTES, OWNER_NAME, GROUP_NAME, SOURCE_INODE, SOURCE_BIRTH, SOURCE_CTIME, MOUNT_POINT, UNREAD,
+        EXCLUDED;
+
+        private static final Field[] FACTS = EnumSet.range(ALLOCATED_BYTES, EXCLUDED).toArray(new Field[0]);
 
         /** What every name has with it, whatever it names. */
         static final Set<Field> OF_NAMES = EnumSet.of(PARENT, INODE, TYPE);
@@ -34,7 +39,16 @@ public final class EntryBlock {
                 case CTIME -> a.ctimeNs();
                 case CREATED -> a.createdNs();
                 case VERSION -> a.version();
+                default -> throw new IllegalArgumentException(this + " is a source fact");
             };
+        }
+
+        public boolean isFact() {
+            return compareTo(ALLOCATED_BYTES) >= 0;
+        }
+
+        public boolean isText() {
+            return this == OWNER_NAME || this == GROUP_NAME;
         }
     }
 
@@ -56,10 +70,16 @@ public final class EntryBlock {
 
         /** Returns the start of each name in {@link #names}, followed by the end of the last. */
         int[] nameOffsets();
+
+        /** Returns the {@link TextDictionary#bytes} of the text fields. */
+        default byte[] texts() {
+            return NO_TEXTS;
+        }
     }
 
     private static final int FIELDS = Field.values().length;
     private static final long[] NO_NUMBERS = {};
+    private static final byte[] NO_TEXTS = {0};
     /** Enough for most names; it grows. */
     private static final int NAME_BYTES = 24;
 
@@ -78,11 +98,15 @@ public final class EntryBlock {
     private int undecoded;
 
     private boolean boundsRejected;
+    private boolean hasFacts;
+    /** Null until the first text. */
+    private TextDictionary dictionary;
 
     /** @param fields which columns it has beside the names */
     public EntryBlock(int capacity, Collection<Field> fields) {
         for (Field field : fields) {
             numbers[field.ordinal()] = new long[capacity];
+            hasFacts |= field.isFact();
         }
         nameFrom = new int[capacity];
         nameTo = new int[capacity];
@@ -96,6 +120,7 @@ public final class EntryBlock {
         EntryBlock block = new EntryBlock();
         for (Field field : fields) {
             block.numbers[field.ordinal()] = NO_NUMBERS;
+            block.hasFacts |= field.isFact();
         }
         return block;
     }
@@ -174,7 +199,34 @@ public final class EntryBlock {
                         (int) numberOrZero(Field.GID, i), numberOrZero(Field.LINK_COUNT, i),
                         numberOrZero(Field.SIZE, i), 0, numberOrZero(Field.ATIME, i), numberOrZero(Field.MTIME, i),
                         numberOrZero(Field.CTIME, i), numberOrZero(Field.CREATED, i), numberOrZero(Field.VERSION, i),
-                        null));
+                        null, facts(i)));
+    }
+
+    /** Returns the facts of the i-th entry. Those that the block lacks are unknown. */
+    private SourceFacts facts(int i) {
+        if (!hasFacts) {
+            return SourceFacts.NONE;
+        }
+        SourceFacts.ScanState state = numberOrZero(Field.UNREAD, i) != 0
+                ? SourceFacts.ScanState.UNREAD
+                : numberOrZero(Field.EXCLUDED, i) != 0 ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.READ;
+        return new SourceFacts(
+                numbers[Field.ALLOCATED_BYTES.ordinal()] == null
+                        ? SourceFacts.UNKNOWN
+                        : number(Field.ALLOCATED_BYTES, i),
+                text(Field.OWNER_NAME, i), text(Field.GROUP_NAME, i), numberOrZero(Field.SOURCE_INODE, i),
+                numberOrZero(Field.SOURCE_BIRTH, i), numberOrZero(Field.MOUNT_POINT, i) != 0,
+                numberOrZero(Field.SOURCE_CTIME, i), state, 0, false);
+    }
+
+    /** Returns one value of a text field, or the empty string if it is unknown. */
+    public String text(Field field, int i) {
+        return TextDictionary.decode(texts(), numberOrZero(field, i));
+    }
+
+    /** Returns the {@link TextDictionary#bytes} of the text fields. The codes are valid only in this block. */
+    public byte[] texts() {
+        return shown != null ? shown.texts() : dictionary == null ? NO_TEXTS : dictionary.bytes();
     }
 
     private long numberOrZero(Field field, int i) {
@@ -190,6 +242,8 @@ public final class EntryBlock {
                 copy.numbers[field.ordinal()] = new long[]{number(field, i)};
             }
         }
+        copy.hasFacts = hasFacts;
+        copy.setFacts(0, facts(i));
         return copy;
     }
 
@@ -217,6 +271,7 @@ public final class EntryBlock {
     public void clear() {
         count = 0;
         nameBytes = 0;
+        dictionary = null;
     }
 
     /** Adds an entry with this name; its numbers are written through {@link #numbers}. */
@@ -253,9 +308,35 @@ public final class EntryBlock {
     /** Writes the numbers of the i-th entry. */
     public void set(int i, Entry entry) {
         for (Field field : Field.values()) {
-            if (numbers(field) != null) {
+            if (numbers(field) != null && !field.isFact()) {
                 numbers(field)[i] = field.of(entry);
             }
         }
+        setFacts(i, entry.attributes().facts());
+    }
+
+    /** Writes the facts of the i-th entry. */
+    public void setFacts(int i, SourceFacts facts) {
+        for (Field field : Field.FACTS) {
+            if (numbers(field) != null) {
+                numbers(field)[i] = switch (field) {
+                    case ALLOCATED_BYTES -> facts.allocatedBytes();
+                    case OWNER_NAME -> encode(facts.ownerName());
+                    case GROUP_NAME -> encode(facts.groupName());
+                    case SOURCE_INODE -> facts.inode();
+                    case SOURCE_BIRTH -> facts.birthNs();
+                    case SOURCE_CTIME -> facts.ctimeNs();
+                    case MOUNT_POINT -> facts.isMountPoint() ? 1 : 0;
+                    case UNREAD -> facts.scanState() == SourceFacts.ScanState.UNREAD ? 1 : 0;
+                    case EXCLUDED -> facts.scanState() == SourceFacts.ScanState.EXCLUDED ? 1 : 0;
+                    default -> throw new IllegalArgumentException(field + " is no source fact");
+                };
+            }
+        }
+    }
+
+    private int encode(String text) {
+        dictionary = dictionary == null ? new TextDictionary() : dictionary;
+        return dictionary.encode(text);
     }
 }

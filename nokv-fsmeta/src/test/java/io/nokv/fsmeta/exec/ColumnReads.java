@@ -92,7 +92,7 @@ public final class ColumnReads {
             long value = block.number(field, i);
             assertEquals(value, block.numbers(field)[i]);
             assertTrue(block.min(field) <= value && value <= block.max(field));
-            text.append(' ').append(value);
+            text.append(' ').append(field.isText() ? block.text(field, i) : value);
         }
         return text.toString();
     }

@@ -582,6 +582,10 @@ class RandomOperationsTest {
                 case CTIME -> a.ctimeNs();
                 case CREATED -> a.createdNs();
                 case VERSION -> a.version();
+                // These operations store no source facts.
+                case ALLOCATED_BYTES -> -1;
+                case OWNER_NAME, GROUP_NAME, SOURCE_INODE, SOURCE_BIRTH, SOURCE_CTIME, MOUNT_POINT, UNREAD, EXCLUDED ->
+                    0;
             };
         }
 

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.SourceFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,10 @@ public final class RandomTreeChanges {
         } else if (kind < 62) {
             long time = random.nextLong(-5_000_000, 5_000_000);
             return new Mutation.Create(MOUNT, directory(), name(), new NewInode(FileType.FILE, 0644,
-                    random.nextInt(-1, 4), random.nextInt(2), size(), 0, new NewInode.Times(time, time, time), null));
+                    random.nextInt(-1, 4), random.nextInt(2), size(), 0, new NewInode.Times(time, time, time), null)
+                    .withFacts(kind % 3 == 0
+                            ? SourceFacts.NONE
+                            : new SourceFacts(512L * kind, "user" + kind % 7, "group" + kind % 2, kind, time)));
         } else if (kind < 65) {
             return new Mutation.Create(MOUNT, directory(), name(),
                     NewInode.symlink(("to-" + kind).getBytes(StandardCharsets.UTF_8)));

@@ -33,6 +33,7 @@ public final class Posix implements AutoCloseable {
     private static final int O_CLOEXEC = 02000000;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int AT_NO_AUTOMOUNT = 0x800;
+    private static final int AT_STATX_FORCE_SYNC = 0x2000;
     private static final int STATX_BASIC_STATS = 0x7FF;
     private static final int STATX_BLOCKS = 0x400;
     private static final int STATX_BTIME = 0x800;
@@ -197,6 +198,12 @@ public final class Posix implements AutoCloseable {
         /** Returns the status of an entry. If it is the trigger of an automounter, {@code automounts} decides whether its file system is mounted first. */
         public FileStatus status(byte[] entry, boolean automounts) {
             return Posix.this.status(descriptor, name, entry, AT_SYMLINK_NOFOLLOW | (automounts ? 0 : AT_NO_AUTOMOUNT));
+        }
+
+        /** Returns the status of an entry from the file server, and not from this host's cache. */
+        public FileStatus freshStatus(byte[] entry) {
+            return Posix.this.status(descriptor, name, entry,
+                    AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT | AT_STATX_FORCE_SYNC);
         }
 
         /** Of this directory itself. */

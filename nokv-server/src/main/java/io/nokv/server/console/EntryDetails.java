@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SourceFacts;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,14 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
 
     /** The attributes of an inode, with unsigned owners. */
     record Stat(long inode, FileType type, int mode, long uid, long gid, long links, long size, long rdev, long atimeNs,
-            long mtimeNs, long ctimeNs, long createdNs, long version, @Nullable String target) {
+            long mtimeNs, long ctimeNs, long createdNs, long version, @Nullable String target,
+            SourceFacts.ScanState scan, boolean mountPoint) {
         static Stat of(Attributes a) {
             return new Stat(a.inode(), a.type(), a.mode(), Integer.toUnsignedLong(a.uid()),
                     Integer.toUnsignedLong(a.gid()), a.linkCount(), a.size(), a.rdev(), a.atimeNs(), a.mtimeNs(),
                     a.ctimeNs(), a.createdNs(), a.version(),
-                    a.target() == null ? null : NameEscapes.escape(a.target()));
+                    a.target() == null ? null : NameEscapes.escape(a.target()), a.facts().scanState(),
+                    a.facts().isMountPoint());
         }
     }
 

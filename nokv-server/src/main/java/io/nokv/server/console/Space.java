@@ -11,9 +11,10 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.User;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -59,10 +60,10 @@ final class Space {
      *
      * @param bytes -1 when only their sum with all directories is known, {@code total}
      */
-    record Own(long files, long bytes, long total) {}
+    record Own(long files, long bytes, long total, long totalFiles) {}
 
     /** A directory on the way from the root. @param seen whether the user may go there */
-    record Step(String name, String path, boolean seen) {}
+    record Step(String name, String path, boolean seen, SourceFacts.ScanState scan) {}
 
     /** Parts that are too small to be listed one by one. @param parts how many */
     record Rest(long parts, long files, long directories, long bytes) {}
@@ -198,7 +199,9 @@ final class Space {
                 entries += count.entries();
                 bytes = bytes < 0 || count.bytes() == DirectoryCount.UNKNOWN ? -1 : bytes + count.bytes();
             }
-            return new Own(entries - subdirectories, bytes, bytes < 0 ? part(view, mount, "", directory).bytes : 0);
+            // The sum of the parts would count a file once for each part that has a hard link to it.
+            Part whole = part(view, mount, "", directory);
+            return new Own(entries - subdirectories, bytes, whole.bytes, whole.files);
         }
     }
 
@@ -238,24 +241,23 @@ final class Space {
     /** What is below a directory that the user sees is seen as well. */
     static List<Step> way(NamespaceView view, String mount, String path) {
         List<Step> way = new ArrayList<>();
-        boolean seen = isSeen(view, mount, "/");
-        way.add(new Step("/", "/", seen));
+        way.add(step(view, mount, "/", "/", false));
         StringBuilder at = new StringBuilder();
         for (String name : path.split("/")) {
             if (!name.isEmpty()) {
                 at.append('/').append(name);
-                seen = seen || isSeen(view, mount, at.toString());
-                way.add(new Step(name, at.toString(), seen));
+                way.add(step(view, mount, name, at.toString(), way.getLast().seen));
             }
         }
         return way;
     }
 
-    private static boolean isSeen(NamespaceView view, String mount, String path) {
+    private static Step step(NamespaceView view, String mount, String name, String path, boolean isParentSeen) {
         try {
-            return view.lookupPath(mount, NameEscapes.unescape(path), true) != null;
+            return new Step(name, path, true,
+                    view.lookupPath(mount, NameEscapes.unescape(path), true).attributes().facts().scanState());
         } catch (NamespaceException e) {
-            return false;
+            return new Step(name, path, isParentSeen, SourceFacts.ScanState.READ);
         }
     }
 }

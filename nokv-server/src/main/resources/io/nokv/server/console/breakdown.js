@@ -4,7 +4,7 @@ import { incomplete, name, offeredSql, showAll } from './controls.js';
 import { el, notice, to } from './page.js';
 import { read } from './query.js';
 import { count, percent } from './text.js';
-import { AGE_NAMES, GROUPINGS, MEASURES, signed, viewQuery } from './usage.js';
+import { ACCOUNTS, AGE_NAMES, GROUPINGS, MEASURES, signed, viewQuery } from './usage.js';
 
 const MAX_ROWS = 200;
 
@@ -17,9 +17,15 @@ function label(view, item) {
   if (item.isRest) {
     return item.name;
   }
+  if (Object.hasOwn(ACCOUNTS, view.by)) {
+    return el('a', { href: to('space', { ...view.address, by: null, since: null, [view.by]: item.name }) }, name(item.name));
+  }
+  if (view.by === 'directory' && item.name === '') {
+    return 'Files in this directory';
+  }
   if (view.by === 'directory') {
     const last = name(item.name.slice(item.name.lastIndexOf('/') + 1));
-    return item.isAbsent ? last : el('a', { href: to('space', { ...view.address, path: item.name }) }, last);
+    return item.isAbsent || view.path === null ? last : el('a', { href: to('space', { ...view.address, path: item.name }) }, last);
   }
   return view.by !== 'extension' ? name(item.name) : item.name === '' ? el('i', {}, 'No extension') : name(`.${item.name}`);
 }
@@ -51,6 +57,7 @@ function groups(view, rows) {
   const isCount = view.measure === 'files';
   return [el('p', { class: 'big', role: 'status' }, format(total), isCount ? null
     : el('small', {}, ` in ${count(sum(items, 'files'), 'file', 'files')}${view.measure === 'allocated' ? ', without the blocks of directories' : ''}`)),
+    view.by === 'directory' || view.by === 'extension' ? el('p', { class: 'quiet' }, 'A file with hard links in several rows counts in each of them.') : null,
     items.length > 0 && items.every((item) => item.isUnknown) ? unknownAllocation() : null,
     card(view, items, (item) => item.value, [[heading], ['', 'share wide'], ['Share'], ...(isCount ? [] : [['Files']])], (item) => [
       el('td', {}, item.isUnknown ? 'unknown' : isCount ? count(item.value) : format(item.value)), bar(item.value, total),

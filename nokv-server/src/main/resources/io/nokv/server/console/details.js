@@ -1,7 +1,7 @@
 // The attributes of one entry.
 
 import { grid, icon, name, typeName } from './controls.js';
-import { el } from './page.js';
+import { el, notice } from './page.js';
 import { bytes, exact, instant, permissions } from './text.js';
 
 /** Returns a list of terms, each followed by its values. */
@@ -41,6 +41,18 @@ function reference({ content }) {
     ...(content.extents.length === 0 ? [] : extents(content)))];
 }
 
+/** Returns a warning if the import has not read a directory on a way, and otherwise null. */
+export function scanWarning(way) {
+  const step = way.findLast(({ scan }) => scan !== 'READ');
+  return step === undefined ? null : notice('warning', 'These entries may be outdated or missing.',
+    el('p', {}, name(step.path), step.scan === 'UNREAD' ? ' could not be read in the source.' : ' is excluded from the import.'));
+}
+
+/** Returns the marks of a directory in its source, or an empty string. */
+function sourceMarks(stat) {
+  return [stat.mount_point ? 'mount point' : null, stat.scan === 'READ' ? null : stat.scan.toLowerCase()].filter((mark) => mark !== null).join(', ');
+}
+
 /** Returns the elements of the details panel. `history` is a further section, or null. */
 export function details(entry, history) {
   const { stat } = entry;
@@ -48,7 +60,7 @@ export function details(entry, history) {
     facts(['Path', name(entry.path)], ['Type', typeName(stat.type)], stat.target === null ? null : ['Target', name(stat.target)],
       stat.type === 'DIRECTORY' ? null : ['Size', size(stat.size)], stat.type.endsWith('DEVICE') ? ['Device', stat.rdev] : null,
       ['Mode', el('code', {}, permissions(stat)), ` (${stat.mode.toString(8).padStart(4, '0')})`], ['Owner', `uid ${stat.uid}, gid ${stat.gid}`],
-      ['Links', stat.links], ['Inode', stat.inode], ['Version', stat.version], ['Modified', instant(stat.mtime_ns)],
+      sourceMarks(stat) === '' ? null : ['In the source', sourceMarks(stat)], ['Links', stat.links], ['Inode', stat.inode], ['Version', stat.version], ['Modified', instant(stat.mtime_ns)],
       ['Changed', instant(stat.ctime_ns)], ['Accessed', instant(stat.atime_ns)], ['Created', instant(stat.created_ns)]),
     ...reference(entry), ...xattrs(entry), history].filter((part) => part !== null);
 }

@@ -2,7 +2,7 @@
 
 import { changes } from './changes.js';
 import { crumbs, dropDown, icon, mountChoice, name, pager, relatedPages } from './controls.js';
-import { details } from './details.js';
+import { details, scanWarning } from './details.js';
 import { differences } from './diff.js';
 import { ask, el, notice, to } from './page.js';
 import { computedPage, isComputed, viewOf } from './search.js';
@@ -132,10 +132,11 @@ function directory(listing, where, query, signal) {
   }
   const heading = (title, kind) => el('th', { scope: 'col', class: kind }, title);
   const sorting = (title, sort, kind) => (listing.details === null ? heading(title, kind) : sortHeading(where, title, sort, kind));
-  return el('div', { class: 'split' }, el('section', { class: 'card', 'aria-label': 'Entries' },
+  return el('div', { class: 'split' }, el('section', { class: 'card', 'aria-label': 'Entries' }, scanWarning(listing.way),
     where.search === null ? null : el('p', { class: 'found quiet' }, 'Names that contain “', name(where.search), '” in this directory and below it. ',
       el('a', { href: to('files', { ...where, search: null }) }, 'Clear the search')),
-    rows.size === 0 ? el('p', { class: 'quiet' }, where.search !== null ? 'Nothing was found.' : from === null ? 'This directory is empty.' : 'There are no entries from this name on.')
+    rows.size === 0 ? el('p', { class: 'quiet' }, where.search !== null ? 'Nothing was found.' : scanWarning(listing.way) !== null ? 'No entries are known.'
+      : from === null ? 'This directory is empty.' : 'There are no entries from this name on.')
       : el('table', { class: 'listing' }, el('thead', {}, el('tr', {}, sorting('Name', null), sorting('Size', 'size'), heading('Mode', 'wide'),
         heading('Owner', 'wide'), sorting('Modified', 'modified', 'wide'))), el('tbody', { onkeydown: moveFocus }, ...rows.values())),
     pager(from === null ? null : to('files', where), listing.next === null ? null : to('files', { ...where, [position]: listing.next }))), panel);

@@ -66,7 +66,8 @@ export function restoreVersion(label, subject, directory, version, source) {
   return action(label, subject, () => ({
     title: 'Restore a directory',
     text: ['Revert ', place(directory), ' and everything below it to ', name(source),
-      '? Later changes are undone. Entries that were added since then go to the trash, or are deleted if the trash is disabled.'],
+      '? Later changes are undone. Entries that were added since then go to the trash, or are deleted if the trash is disabled.',
+      ' If the directory is imported or followed, only its index is restored: no file comes back in the source, and a follower undoes the restore.'],
     fields: [choice('missing', 'If a deleted file cannot be recovered', MISSING_FILES)],
     confirm: 'Restore',
     isDestructive: true,

@@ -1,5 +1,6 @@
 // The Space page, and its view of directories as a treemap and a table.
 
+import { scanWarning } from './details.js';
 import { breakdown, unknownAllocation } from './breakdown.js';
 import { crumbs, dropDown, mountChoice, offeredSql, relatedPages, segments, showAll } from './controls.js';
 import { growth } from './growth.js';
@@ -7,7 +8,7 @@ import { ask, el, to, visitor } from './page.js';
 import { versionOptions } from './snapshots.js';
 import { bytes, count, percent, shown } from './text.js';
 import { squarify } from './treemap.js';
-import { GROUPINGS, MEASURES, viewQuery } from './usage.js';
+import { ACCOUNTS, GROUPINGS, MEASURES, viewQuery } from './usage.js';
 
 const MOST_TILES = 80;
 const MOST_ROWS = 200;
@@ -138,16 +139,19 @@ async function directories(area, view, sum, where, signal) {
     map.classList.toggle('empty', chosen.shown.length === 0);
     if (chosen.shown.length === 0) {
       map.append(items.length > 0 && view.measure === 'allocated' ? unknownAllocation()
-        : el('p', { class: 'quiet' }, items.length === 0 ? 'This directory is empty.' : 'All files in this directory are empty.'));
+        : el('p', { class: 'quiet' }, scanWarning(sum.page.way) !== null ? 'No sizes are known.' : items.length === 0 ? 'This directory is empty.' : 'All files in this directory are empty.'));
     }
     [...map.querySelectorAll('a')].find((a) => focused !== null && a.getAttribute('href') === focused)?.focus();
     if (!body.contains(document.activeElement)) {
       body.replaceChildren(...rows(items, key, chosen.total));
     }
     more.textContent = items.length > MOST_ROWS ? `The table shows the largest ${MOST_ROWS} of ${count(items.length)} entries.` : '';
-    const files = items.reduce((all, item) => all + item.files, 0);
-    amount.replaceChildren(bytes(items.reduce((all, item) => all + Math.max(0, item.bytes), 0)),
-      el('small', {}, ` in ${count(files, 'file', 'files')}${sum.page.next === null ? '' : ' so far'}`));
+    // The total counts a file once, although several parts may have hard links to it. It omits the trash.
+    const counted = sum.own?.total >= 0
+      ? [{ bytes: sum.own.total, files: sum.own.total_files }, ...sum.parts.filter((part) => sum.page.path === '/' && part.name === '.trash')] : items;
+    const files = counted.reduce((all, item) => all + item.files, 0);
+    amount.replaceChildren(bytes(counted.reduce((all, item) => all + Math.max(0, item.bytes), 0)),
+      el('small', {}, ` in ${count(files, 'file', 'files')}${sum.page.next === null || counted !== items ? '' : ' so far'}`));
   };
   const query = view.path !== null ? viewQuery(view) : sum.parts.map((part) => viewQuery({ ...view, path: part.name })).join(';\n');
   area.append(amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
@@ -193,19 +197,22 @@ export async function space(page, query, signal) {
   }
   // The other views are queries of the table files, which omits the trash.
   const hasQueries = visitor.mayAct && !`${path}/`.startsWith('/.trash/');
-  const covering = hasQueries && path !== null ? await ask('snapshots', { mount, path }, { signal }) : null;
+  const only = Object.keys(ACCOUNTS).filter((kind) => hasQueries && query.has(kind)).map((kind) => [kind, query.get(kind)]);
+  const covering = hasQueries && path !== null && only.length === 0 ? await ask('snapshots', { mount, path }, { signal }) : null;
   const address = {
     mount, path, measure, by: hasQueries ? known('by', GROUPINGS) : null, time: query.get('time') === 'atime' ? 'atime' : null,
-    since: covering === null ? null : query.get('since'),
+    since: covering === null ? null : query.get('since'), ...Object.fromEntries(only),
   };
   const view = {
-    address, mount, path: covering?.path ?? path, measure: measure ?? 'apparent', by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
+    address, only, mount, path: covering?.path ?? path, measure: measure ?? 'apparent', by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
   };
   const area = el('div', { class: 'page usage' });
   const chart = covering === null ? null : el('section', { class: 'stack growth', 'aria-label': 'Growth' });
   page.append(el('h1', { class: 'unseen' }, 'Space'),
     el('div', { class: 'tools' }, crumbs(sum.page, (other) => to('space', { ...address, path: other })), relatedPages('space', mount, path), mountChoice('space', sum.page)),
-    controls(view, covering?.snapshots ?? [], hasQueries), area, chart ?? '');
-  await Promise.all([view.by === 'directory' && view.since === null ? directories(area, view, sum, where, signal) : breakdown(area, view, signal),
+    controls(view, covering?.snapshots ?? [], hasQueries), scanWarning(sum.page.way) ?? '',
+    ...only.map(([kind, value]) => el('p', { class: 'only quiet' }, `Only the files of the ${kind} `, el('bdi', {}, shown(value)), '. ',
+      el('a', { href: to('space', { ...address, [kind]: null }) }, 'Show all files'))), area, chart ?? '');
+  await Promise.all([view.by === 'directory' && view.since === null && only.length === 0 ? directories(area, view, sum, where, signal) : breakdown(area, view, signal),
     covering === null ? null : growth(chart, view, covering.snapshots, signal)]);
 }

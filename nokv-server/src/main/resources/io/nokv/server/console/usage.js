@@ -14,11 +14,17 @@ export const MEASURES = {
 const AGES = [[7, 'Under 7 days'], [30, '7 to 30 days'], [90, '30 to 90 days'], [365, '90 days to 1 year'], [1095, '1 to 3 years']];
 export const AGE_NAMES = [...AGES.map(([, name]) => name), 'Over 3 years'];
 
-export const GROUPINGS = { directory: 'Directory', owner: 'Owner', extension: 'Extension', age: 'Age' };
+export const GROUPINGS = { directory: 'Directory', owner: 'Owner', group: 'Group', extension: 'Extension', age: 'Age' };
 
-function key({ by, time }) {
+/** The groupings whose rows open a view of their own files. */
+export const ACCOUNTS = { owner: "coalesce(owner_name, 'uid ' || CAST(uid AS VARCHAR))", group: "coalesce(group_name, 'gid ' || CAST(gid AS VARCHAR))" };
+
+function key({ by, time, path }) {
+  const top = path === null || path === '/' ? '/' : `${path}/`;
+  const depth = top.split('/').length - 1;
   return {
-    owner: "coalesce(owner_name, 'uid ' || CAST(uid AS VARCHAR))",
+    ...ACCOUNTS,
+    directory: `CASE WHEN depth > ${depth} THEN ${visibleLiteral(top)} || split_part(path, '/', ${depth + 1}) ELSE '' END`,
     extension: "coalesce(extension, '')",
     age: `CASE\n${AGES.map(([days, name]) => `    WHEN ${time} > now() - INTERVAL '${days} days' THEN '${name}'\n`).join('')}    ELSE '${AGE_NAMES.at(-1)}' END`,
   }[by];
@@ -27,15 +33,16 @@ function key({ by, time }) {
 /** Returns the query for the groups of a view at a version, or at the latest one for null. Its columns are the grouping, `files` and the measure. */
 function groups(view, version) {
   const { column, ofFile } = MEASURES[view.measure];
-  if (view.by === 'directory') {
+  if (view.by === 'directory' && view.only.length === 0) {
     return `SELECT path AS directory, files${ofFile === null ? '' : `, ${column}`}\n`
       + `FROM DU(${visibleLiteral(view.path)}, 1${version === null ? '' : `, snapshot => ${integer(version)}`})`;
   }
   // WITHIN DISTINCT counts a hard-linked file once.
-  return `SELECT ${key(view)} AS ${view.by},\n  count(*) WITHIN DISTINCT (inode) AS files`
+  return `SELECT ${key(view)} AS "${view.by}",\n  count(*) WITHIN DISTINCT (inode) AS files`
     + `${ofFile === null ? '' : `,\n  sum(${ofFile}) WITHIN DISTINCT (inode) AS ${column}`}\n`
     + `FROM files${version === null ? '' : ` FOR VERSION AS OF ${integer(version)}`}\n`
-    + `WHERE type <> 'DIRECTORY'${view.path === null || view.path === '/' ? '' : ` AND starts_with(path, ${visibleLiteral(`${view.path}/`)})`}\nGROUP BY 1`;
+    + `WHERE type <> 'DIRECTORY'${view.path === null || view.path === '/' ? '' : ` AND starts_with(path, ${visibleLiteral(`${view.path}/`)})`}`
+    + `${view.only.map(([kind, value]) => `\n  AND ${ACCOUNTS[kind]} = ${visibleLiteral(value)}`).join('')}\nGROUP BY 1`;
 }
 
 /** Returns the query of a view. A comparison has the columns `latest`, `earlier` and `growth` after the grouping. */
@@ -44,11 +51,12 @@ export function viewQuery(view) {
   if (view.since === null) {
     return `${groups(view, null)}\nORDER BY ${column} DESC NULLS LAST, 1`;
   }
+  const by = `"${view.by}"`;
   const nested = (version) => `(\n${groups(view, version).replace(/^/gm, '  ')}\n)`;
   return `WITH n AS ${nested(null)}, s AS ${nested(view.since)}\n`
-    + `SELECT coalesce(n.${view.by}, s.${view.by}) AS ${view.by}, n.${column} AS latest, s.${column} AS earlier,\n`
+    + `SELECT coalesce(n.${by}, s.${by}) AS ${by}, n.${column} AS latest, s.${column} AS earlier,\n`
     + `  coalesce(n.${column}, 0) - coalesce(s.${column}, 0) AS growth\n`
-    + `FROM n FULL JOIN s ON n.${view.by} = s.${view.by}\nORDER BY greatest(n.${column}, s.${column}) DESC NULLS LAST, 1`;
+    + `FROM n FULL JOIN s ON n.${by} = s.${by}\nORDER BY greatest(n.${column}, s.${column}) DESC NULLS LAST, 1`;
 }
 
 /** Returns the query for the size of a directory in each of some snapshots. */

@@ -1,18 +1,15 @@
 package io.nokv.sql.catalog;
 
-import com.google.common.base.Strings;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceLimits;
-import io.nokv.fsmeta.api.SourceFacts;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.calcite.sql.type.SqlTypeName;
 
 /** The columns of names and attributes, shared by tables and functions. */
@@ -85,20 +82,6 @@ final class EntryColumns {
                 "Version that last modified the inode; 0 if the current transaction has modified it",
                 (_, s) -> a.apply(s).version()));
         return columns;
-    }
-
-    /** Returns the system columns with the facts of an inode's source. */
-    static List<TableColumn> facts(Function<Object, Attributes> a) {
-        return Stream.of(
-                TableColumn.bigint("allocated_bytes", "Space that the file occupies in its source; NULL if unknown",
-                        (_, s) -> a.apply(s).facts().knownAllocatedBytes()),
-                TableColumn.text("owner_name", SourceFacts.MAX_NAME_BYTES,
-                        "Name of the owner in the source; NULL if unknown",
-                        (_, s) -> Strings.emptyToNull(a.apply(s).facts().ownerName())),
-                TableColumn.text("group_name", SourceFacts.MAX_NAME_BYTES,
-                        "Name of the group in the source; NULL if unknown",
-                        (_, s) -> Strings.emptyToNull(a.apply(s).facts().groupName())))
-                .map(column -> column.asNullable().asSystem()).toList();
     }
 
     /** Null when {@code bytes} are not UTF-8. */

@@ -6,11 +6,8 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.type.Datum;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param xattrs returns the {@code jsonb} object of its extended attributes; null unless they were requested
  */
 public record FileRow(String path, Entry entry, @Nullable Supplier<Datum> xattrs) {
-    private static final Set<String> FACTS = EntryColumns.facts(Attributes.class::cast).stream()
-            .flatMap(column -> Stream.of(column.name(), column.fieldName())).collect(Collectors.toUnmodifiableSet());
-
-    /** Returns whether a column or field has a fact of the source. Blocks of entries lack these, so they take a lookup. */
-    public static boolean isFact(String column) {
-        return FACTS.contains(column);
-    }
-
     /** Returns the number of names in a path. */
     public static int depth(String path) {
         int slashes = 0;
@@ -82,6 +71,6 @@ public record FileRow(String path, Entry entry, @Nullable Supplier<Datum> xattrs
                         new TableColumn("xattrs", SqlTypeName.OTHER, 0, false,
                                 "Extended attributes as an object of strings; a value that is not valid text is a JSON null",
                                 (_, row) -> ((FileRow) row).readXattrs(), Column.Type.JSONB, 0)),
-                EntryColumns.facts(attributes));
+                FactColumn.all(attributes));
     }
 }

@@ -47,7 +47,7 @@ public enum NamespaceTable {
     /** Source rows: {@link Attributes}. */
     INODES(2, 1e6, "Inode attributes by inode number",
             concat(List.of(EntryColumns.mount(), EntryColumns.inode(s -> (Attributes) s)),
-                    EntryColumns.attributes(s -> (Attributes) s), EntryColumns.facts(s -> (Attributes) s))),
+                    EntryColumns.attributes(s -> (Attributes) s), FactColumn.all(s -> (Attributes) s))),
     /** Source rows: {@link Entry} with attributes. */
     ENTRIES(3, 1e6, "Directory entries with their inode attributes",
             concat(EntryColumns.key(s -> (Entry) s),

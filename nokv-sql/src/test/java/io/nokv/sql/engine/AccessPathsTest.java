@@ -73,6 +73,9 @@ final class AccessPathsTest {
                     "walk"),
             Query.of("SELECT count(*), sum(size) FROM entries", "totals", "scan"),
             Query.of("SELECT uid, max(size) FROM SUBTREE('/') GROUP BY uid", "walk", "scan"),
+            Query.of("SELECT owner_name, sum(allocated_bytes) FROM files GROUP BY 1", "walk", "scan"),
+            Query.of("SELECT path, group_name, source_birth_time FROM files WHERE owner_name < 'user3'", "walk",
+                    "scan"),
             Query.of("SELECT uid, sum(size) FROM files WHERE path LIKE '/shared/%' GROUP BY uid", "walk", "scan"),
             Query.of("SELECT path, depth FROM SUBTREE('/shared') WHERE path LIKE '/shared/d1/%' AND size > 0"
                     + " ORDER BY size, path LIMIT 7", "walk", "scan"),

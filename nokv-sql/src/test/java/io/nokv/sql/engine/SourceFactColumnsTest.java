@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlSession;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,5 +96,50 @@ class SourceFactColumnsTest {
             worker.commit();
         }
         assertEquals("x", sql.value("SELECT xattrs ->> 'user.label' FROM files WHERE path = '/d/image'"));
+    }
+
+    @Test
+    void aLabelChangesNoTimeOfTheSource() {
+        sql.fs.apply(Mutation.SetAttr.refresh(MOUNT, (Long) sql.value("SELECT INODE_OF('/d')"), null,
+                new SourceFacts(0, "", "", 7, 1_000_000, true, 2_000_001, SourceFacts.ScanState.UNREAD, 0, false)));
+        sql.update("UPDATE files SET xattrs = '{\"user.a\": \"b\"}' WHERE path = '/d'");
+        for (String from : List.of("files WHERE path = '/d'", "files WHERE is_unread",
+                "inodes WHERE source_ctime < now()")) {
+            assertEquals(List.of(List.of(7L, 1L, 2L, 2_000_001L, true, true, false)), sql.rows(
+                    "SELECT source_inode, source_birth_time, source_ctime, source_ctime_ns, is_mount_point, is_unread, is_excluded FROM "
+                            + from),
+                    from);
+        }
+    }
+
+    /** The table inodes reads the rows themselves. */
+    @Test
+    void cachedColumnsAgreeWithTheRows() {
+        sql.fs.unlink(ROOT, "other");
+        for (int d = 0; d < 3; d++) {
+            long directory = sql.fs.mkdir(ROOT, "many" + d);
+            int owners = 3 + 40 * d;
+            sql.fs.namespace()
+                    .transact(
+                            IntStream.range(0, 4_000)
+                                    .mapToObj(i -> new Mutation.Create(MOUNT, directory, FileName.of("f" + i),
+                                            NewInode.file(0644)
+                                                    .withFacts(new SourceFacts(i % 9 - owners % 3 / 2,
+                                                            "é".repeat(i % owners), "g" + i % 2, i, 0))))
+                                    .toList(),
+                            null);
+        }
+        for (String renamed : List.of("alice", "carol", "dave")) {
+            sql.fs.apply(Mutation.SetAttr.refresh(MOUNT, image, null, new SourceFacts(1, renamed, "", 1, 1)));
+            for (String query : List.of(
+                    "SELECT owner_name, count(*), sum(allocated_bytes) FROM @ GROUP BY 1 ORDER BY 1",
+                    "SELECT group_name, owner_name, count(allocated_bytes) FROM @ GROUP BY 1, 2 ORDER BY 1, 2",
+                    "SELECT count(DISTINCT owner_name), min(owner_name), avg(allocated_bytes) FROM @",
+                    "SELECT count(*) FROM @ AND (owner_name IN ('éé', 'carol') OR owner_name IS NULL)",
+                    "SELECT inode, owner_name FROM @ AND size > 1 AND owner_name <> 'dave' ORDER BY 1")) {
+                assertEquals(sql.lines(query.replace("@", "inodes WHERE type = 'FILE'")),
+                        sql.lines(query.replace("@", "files WHERE type = 'FILE'")), query);
+            }
+        }
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 final class ColumnManifest {
     static final String NAME = "MANIFEST";
     /** Change it whenever the manifest, the page files or the meaning of a column changes. The files of another format are deleted. */
-    private static final int FORMAT = 0x4E4B4301;
+    private static final int FORMAT = 0x4E4B4302;
 
     private record Mount(long number, TrackedRanges tracked, List<Chunk> chunks) {}
 

@@ -24,6 +24,7 @@ final class ColumnPage implements EntryBlock.Columns {
     final char[] linked;
     /** The rows of subdirectories, whose times and link counts are in their own groups. */
     final char[] subdirectories;
+    private final byte[] texts;
     /** By the ordinal of the field; null for a field that is not cached. */
     private final @Nullable PackedColumn[] columns;
     private final int fields;
@@ -31,16 +32,18 @@ final class ColumnPage implements EntryBlock.Columns {
     /** Supplies the names in their absence. Only a page that belongs to one scan has it. */
     private final @Nullable Supplier<Names> nameSource;
 
-    ColumnPage(long[] groups, int[] starts, char[] linked, char[] subdirectories, @Nullable PackedColumn[] columns,
+    ColumnPage(long[] groups, int[] starts, char[] linked, char[] subdirectories, byte[] texts,
+            @Nullable PackedColumn[] columns,
             @Nullable Names names) {
-        this(groups, starts, linked, subdirectories, columns, names, null);
+        this(groups, starts, linked, subdirectories, texts, columns, names, null);
     }
 
-    private ColumnPage(long[] groups, int[] starts, char[] linked, char[] subdirectories,
+    private ColumnPage(long[] groups, int[] starts, char[] linked, char[] subdirectories, byte[] texts,
             @Nullable PackedColumn[] columns, @Nullable Names names, @Nullable Supplier<Names> nameSource) {
         this.groups = groups;
         this.starts = starts;
         this.linked = linked;
+        this.texts = texts;
         this.subdirectories = subdirectories;
         this.columns = columns;
         this.names = names;
@@ -60,20 +63,20 @@ final class ColumnPage implements EntryBlock.Columns {
         @Nullable
         PackedColumn[] kept = new PackedColumn[columns.length];
         Arrays.setAll(kept, i -> FieldMasks.has(mask, i) ? columns[i] : null);
-        return new ColumnPage(groups, starts, linked, subdirectories, kept, withNames ? names : null);
+        return new ColumnPage(groups, starts, linked, subdirectories, texts, kept, withNames ? names : null);
     }
 
     ColumnPage withColumns(@Nullable PackedColumn[] others) {
-        return new ColumnPage(groups, starts, linked, subdirectories, others, names);
+        return new ColumnPage(groups, starts, linked, subdirectories, texts, others, names);
     }
 
     ColumnPage withNames(Names others) {
-        return new ColumnPage(groups, starts, linked, subdirectories, columns, others);
+        return new ColumnPage(groups, starts, linked, subdirectories, texts, columns, others);
     }
 
     /** Returns a page that calls {@code source} whenever it needs its names. */
     ColumnPage withNamesFrom(Supplier<Names> source) {
-        return new ColumnPage(groups, starts, linked, subdirectories, columns, null, source);
+        return new ColumnPage(groups, starts, linked, subdirectories, texts, columns, null, source);
     }
 
     /** Returns a copy of the array of columns. */
@@ -152,7 +155,7 @@ final class ColumnPage implements EntryBlock.Columns {
 
     long bytes() {
         long bytes = OVERHEAD_BYTES + (long) Integer.BYTES * starts.length + (long) Long.BYTES * groups.length
-                + (long) Character.BYTES * (linked.length + subdirectories.length);
+                + (long) Character.BYTES * (linked.length + subdirectories.length) + texts.length;
         if (names != null) {
             bytes += names.bytes.length + (long) Integer.BYTES * names.offsets.length;
         }
@@ -194,5 +197,10 @@ final class ColumnPage implements EntryBlock.Columns {
     @Override
     public int[] nameOffsets() {
         return nameColumn().offsets;
+    }
+
+    @Override
+    public byte[] texts() {
+        return texts;
     }
 }

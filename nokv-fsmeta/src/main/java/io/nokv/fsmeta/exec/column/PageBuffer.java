@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.column;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.TextDictionary;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,6 +19,7 @@ final class PageBuffer {
     private final BitSet linked = new BitSet();
     private int[] nameOffsets = new int[1];
     private byte[] names = new byte[0];
+    private TextDictionary texts = new TextDictionary();
     private int rows;
 
     /** @param fields must include the parent and the type */
@@ -47,6 +49,9 @@ final class PageBuffer {
         }
         for (Field field : fields) {
             System.arraycopy(block.numbers(field), from, columns[field.ordinal()], rows, count);
+            for (int i = 0; field.isText() && i < count; i++) {
+                columns[field.ordinal()][rows + i] = texts.encode(block.text(field, from + i));
+            }
         }
         int used = nameOffsets[rows];
         // The block may have gaps between its names.
@@ -88,9 +93,10 @@ final class PageBuffer {
         PackedColumn[] packed = new PackedColumn[columns.length];
         fields.forEach(field -> packed[field.ordinal()] = new PackedColumn(columns[field.ordinal()], rows));
         ColumnPage page = new ColumnPage(Arrays.copyOf(groups, directories), Arrays.copyOf(starts, directories + 1),
-                rowsOf(linked), rowsOf(subdirectories), packed,
+                rowsOf(linked), rowsOf(subdirectories), texts.bytes(), packed,
                 new ColumnPage.Names(Arrays.copyOf(names, nameOffsets[rows]), Arrays.copyOf(nameOffsets, rows + 1)));
         linked.clear();
+        texts = new TextDictionary();
         rows = 0;
         return page;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * file = head column* nameOffsets names
- * head = i32:groups i32:linked i32:subdirectories i64:group* i32:start* u16:linked* u16:subdirectory*
+ * head = i32:groups i32:linked i32:subdirectories i64:group* i32:start* u16:linked* u16:subdirectory* texts
  * </pre>
  */
 final class PageFile {
@@ -81,12 +81,13 @@ final class PageFile {
     static byte[][] encode(ColumnPage page) {
         byte[][] sections = new byte[SECTIONS][];
         sections[HEAD] = new byte[Integer.BYTES * (3 + page.starts.length) + Long.BYTES * page.groups.length
-                + Character.BYTES * (page.linked.length + page.subdirectories.length)];
+                + Character.BYTES * (page.linked.length + page.subdirectories.length) + page.texts().length];
         ByteBuffer head = buffer(sections[HEAD]).putInt(page.groups.length).putInt(page.linked.length)
                 .putInt(page.subdirectories.length);
         head.asLongBuffer().put(page.groups);
         skip(head, Long.BYTES * page.groups.length).asIntBuffer().put(page.starts);
         skip(head, Integer.BYTES * page.starts.length).asCharBuffer().put(page.linked).put(page.subdirectories);
+        head.put(head.limit() - page.texts().length, page.texts());
         @Nullable
         PackedColumn[] columns = page.columns();
         for (int i = 0; i < columns.length; i++) {
@@ -131,7 +132,10 @@ final class PageFile {
         in.asLongBuffer().get(groups);
         skip(in, Long.BYTES * groups.length).asIntBuffer().get(starts);
         skip(in, Integer.BYTES * starts.length).asCharBuffer().get(linked).get(subdirectories);
-        return new ColumnPage(groups, starts, linked, subdirectories, new PackedColumn[FieldMasks.FIELD_COUNT], null);
+        byte[] texts = new byte[skip(in, Character.BYTES * (linked.length + subdirectories.length)).remaining()];
+        in.get(texts);
+        return new ColumnPage(groups, starts, linked, subdirectories, texts, new PackedColumn[FieldMasks.FIELD_COUNT],
+                null);
     }
 
     private byte[] section(VfsFile file, int index) {

@@ -61,6 +61,7 @@ public final class BlockScan implements Rows<EntryBlock> {
     /** Whether anything is asked for that is not in the keys. */
     private final boolean values;
     private final boolean owners;
+    private final boolean facts;
     private final boolean times;
     private final boolean attributes;
     private final boolean ofDirectories;
@@ -87,6 +88,7 @@ public final class BlockScan implements Rows<EntryBlock> {
         this.sieve = DentrySieve.of(range.wantedNumbers(), fields);
         this.values = fields.size() > 1 || !fields.contains(Field.PARENT);
         this.owners = fields.stream().anyMatch(OWNERS::contains);
+        this.facts = fields.stream().anyMatch(Field::isFact);
         this.times = fields.stream().anyMatch(TIMES::contains);
         this.attributes = EntryBlock.needsAttributes(fields);
         this.ofDirectories = readsDirectories(fields);
@@ -232,6 +234,9 @@ public final class BlockScan implements Rows<EntryBlock> {
         inodes[i] = dentry.inode();
         types[i] = dentry.type();
         sizes[i] = dentry.size();
+        if (facts && decoded(i, parent) instanceof DentryRecord.Embedded embedded) {
+            block.setFacts(i, embedded.body().facts());
+        }
         if (owners) {
             modes[i] = dentry.mode();
             uids[i] = dentry.uid();

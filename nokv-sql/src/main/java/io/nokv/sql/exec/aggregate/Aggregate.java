@@ -425,12 +425,12 @@ public final class Aggregate implements Operator {
                     into.sum(c, groups, cells, count, x);
                     continue;
                 }
-                boolean isBigint = argument.isBigint();
+                boolean isBigint = argument.isBigintIn(rows.block());
                 for (int i = 0; i < count; i++) {
                     Accumulator state = known.get(groups[i]).states[c];
                     if (isBigint) {
                         state.addBigint(cells[i], x.budget());
-                    } else if (argument.value(rows.block().names(), cells[i]) instanceof Object value) {
+                    } else if (argument.value(argument.bytes(rows.block()), cells[i]) instanceof Object value) {
                         state.addOne(value, x.budget());
                     }
                 }

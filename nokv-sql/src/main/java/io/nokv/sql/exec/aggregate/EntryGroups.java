@@ -71,6 +71,10 @@ final class EntryGroups {
             findByNumber(rows, numbers, whenNew);
             return;
         }
+        if (columns.length == 1 && columns[0].isDictionary()) {
+            findByCode(rows, numbers, whenNew);
+            return;
+        }
         hash(rows);
         int[] found = slots;
         for (int i = 0; i < count; i++) {
@@ -81,6 +85,22 @@ final class EntryGroups {
             if (numbers[i] < 0 || !isIn(block, i, numbers[i])) {
                 numbers[i] = search(block, i, whenNew);
             }
+        }
+    }
+
+    /** Finds the groups of a single text, with one search for each distinct value of the block. */
+    private void findByCode(EntryRows rows, int[] numbers, Consumer<Object[]> whenNew) {
+        long[] values = cells[0];
+        columns[0].read(rows, values);
+        byte[] texts = columns[0].bytes(rows.block());
+        int[] known = new int[texts.length + 1];
+        for (int i = 0; i < rows.count(); i++) {
+            int from = EntryColumn.from(values[i]);
+            if (known[from] == 0) {
+                hashes[i] = hash(0, texts, from, EntryColumn.to(values[i]));
+                known[from] = search(rows.block(), i, whenNew) + 1;
+            }
+            numbers[i] = known[from] - 1;
         }
     }
 
@@ -129,7 +149,7 @@ final class EntryGroups {
         }
         Object[] values = new Object[columns.length];
         for (int c = 0; c < values.length; c++) {
-            values[c] = columns[c].value(block.names(), cells[c][i]);
+            values[c] = columns[c].value(columns[c].bytes(block), cells[c][i]);
         }
         whenNew.accept(values);
         return add(block, i, slot);
@@ -140,7 +160,7 @@ final class EntryGroups {
         Arrays.fill(hashes, 0, count, 0);
         for (int c = 0; c < columns.length; c++) {
             columns[c].read(rows, cells[c]);
-            addToHashes(hashes, count, cells[c], isNumber[c], rows.block().names());
+            addToHashes(hashes, count, cells[c], isNumber[c], columns[c].bytes(rows.block()));
         }
     }
 
@@ -188,7 +208,7 @@ final class EntryGroups {
             long key = keys[++at];
             boolean same = isNumber[c]
                     ? cell == key
-                    : Arrays.equals(block.names(), EntryColumn.from(cell), EntryColumn.to(cell), bytes,
+                    : Arrays.equals(columns[c].bytes(block), EntryColumn.from(cell), EntryColumn.to(cell), bytes,
                             EntryColumn.from(key), EntryColumn.to(key));
             if (!same) {
                 return false;
@@ -205,7 +225,7 @@ final class EntryGroups {
         }
         keys[at] = hashes[i];
         for (int c = 0; c < columns.length; c++) {
-            keys[++at] = isNumber[c] ? cells[c][i] : kept(block.names(), cells[c][i]);
+            keys[++at] = isNumber[c] ? cells[c][i] : kept(columns[c].bytes(block), cells[c][i]);
         }
         slots[slot] = groups;
         if (groups * 2 > slots.length) {

@@ -98,20 +98,21 @@ final class EntryPartitions {
             hashes = new long[count];
             cells = new long[cells.length][count];
         }
-        byte[] names = entries.block().names();
+        byte[][] bytes = Arrays.stream(layout.columns).map(column -> column.bytes(entries.block()))
+                .toArray(byte[][]::new);
         Arrays.fill(hashes, 0, count, 0);
         for (int c = 0; c < cells.length; c++) {
             layout.columns[c].read(entries, cells[c]);
             if (c < layout.keys) {
-                EntryGroups.addToHashes(hashes, count, cells[c], layout.isNumber[c], names);
+                EntryGroups.addToHashes(hashes, count, cells[c], layout.isNumber[c], bytes[c]);
             }
         }
         for (int i = 0; i < count; i++) {
-            write(i, names);
+            write(i, bytes);
         }
     }
 
-    private void write(int i, byte[] names) {
+    private void write(int i, byte[][] bytes) {
         int partition = (int) (hashes[i] >>> (Long.SIZE - Byte.SIZE));
         byte[] buffer = buffers[partition];
         if (buffer == null) {
@@ -128,7 +129,7 @@ final class EntryPartitions {
             } else {
                 int length = EntryColumn.to(cell) - EntryColumn.from(cell);
                 buffer[at] = (byte) length;
-                System.arraycopy(names, EntryColumn.from(cell), buffer, at + 1, length);
+                System.arraycopy(bytes[c], EntryColumn.from(cell), buffer, at + 1, length);
                 at += 1 + length;
             }
         }

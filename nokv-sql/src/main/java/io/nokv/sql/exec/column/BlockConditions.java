@@ -4,7 +4,6 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
-import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
@@ -87,7 +86,7 @@ public final class BlockConditions {
 
     /** Returns whether a column of a tree walk needs nothing but the entry. */
     public static boolean isOfEntry(String column) {
-        return !Set.of("path", "depth", "target", "xattrs").contains(column) && !FileRow.isFact(column);
+        return !Set.of("path", "depth", "target", "xattrs").contains(column);
     }
 
     /** Returns whether {@link #within} accepts a column. */
@@ -113,6 +112,40 @@ public final class BlockConditions {
             @Override
             public Set<Field> needed() {
                 return reader.needed();
+            }
+        };
+    }
+
+    /** Returns a condition that is evaluated once for each distinct text of a block. It must be deterministic, and read only {@code field}. */
+    public static Condition onDistinctTexts(Field field, Condition ofRows) {
+        return (Unbound) (frame, mount) -> new Condition() {
+            private final Condition bound = ofRows.bind(frame, mount);
+
+            @Override
+            public boolean holds(EntryBlock block, int i) {
+                return bound.holds(block, i);
+            }
+
+            @Override
+            public int select(EntryBlock block, int[] places, int count) {
+                long[] codes = block.numbers(field);
+                // By code: 0 until it is evaluated, then 1 for false and 2 for true.
+                byte[] results = new byte[block.texts().length];
+                int left = 0;
+                for (int k = 0; k < count; k++) {
+                    int code = (int) codes[places[k]];
+                    if (results[code] == 0) {
+                        results[code] = (byte) (holds(block, places[k]) ? 2 : 1);
+                    }
+                    places[left] = places[k];
+                    left += results[code] - 1;
+                }
+                return left;
+            }
+
+            @Override
+            public Set<Field> needed() {
+                return bound.needed();
             }
         };
     }

@@ -4,7 +4,7 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
-import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.catalog.FactColumn;
 import io.nokv.sql.catalog.TableColumn;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -26,12 +26,13 @@ public final class BlockReader {
 
     /** How a column is made of its field. */
     private enum Form {
-        NOTHING, PATH, DEPTH, MOUNT, NAME, NAME_BYTES, EXTENSION, TYPE, INTEGER, BIGINT, MILLIS
+        NOTHING, PATH, DEPTH, MOUNT, NAME, NAME_BYTES, EXTENSION, TYPE, INTEGER, BIGINT, MILLIS, FACT
     }
 
     private final List<String> names;
     private final Form[] forms;
     private final Field[] fields;
+    private final FactColumn[] facts;
     /** Of the columns that somebody looks at. */
     private final int[] places;
     /** The row of all entries when there are none. */
@@ -46,10 +47,11 @@ public final class BlockReader {
     public BlockReader(List<TableColumn> table, int[] columns) {
         names = Arrays.stream(columns).mapToObj(i -> i < 0 ? "" : table.get(i).name()).toList();
         forms = new Form[columns.length];
+        facts = names.stream().map(FactColumn::named).toArray(FactColumn[]::new);
         fields = new Field[columns.length];
         for (int i = 0; i < columns.length; i++) {
             String column = names.get(i);
-            forms[i] = FileRow.isFact(column) ? Form.NOTHING : switch (column) {
+            forms[i] = facts[i] != null ? Form.FACT : switch (column) {
                 case "", "target", "xattrs" -> Form.NOTHING;
                 case "extension" -> Form.EXTENSION;
                 case "path" -> Form.PATH;
@@ -62,7 +64,7 @@ public final class BlockReader {
                 case "atime", "mtime", "ctime", "created_at" -> Form.MILLIS;
                 default -> Form.BIGINT;
             };
-            fields[i] = field(column);
+            fields[i] = facts[i] != null ? facts[i].field : field(column);
             if (fields[i] != null) {
                 needed.add(fields[i]);
             }
@@ -73,7 +75,7 @@ public final class BlockReader {
 
     /** What the column is made of; null for the others. */
     static Field field(String column) {
-        return FileRow.isFact(column) ? null : switch (column) {
+        return FactColumn.named(column) != null ? null : switch (column) {
             case "", "path", "depth", "mount", "name", "name_bytes", "target", "xattrs" -> null;
             case "extension" -> Field.TYPE;
             case "created_at" -> Field.CREATED;
@@ -126,6 +128,7 @@ public final class BlockReader {
         for (int c : places) {
             row[c] = switch (forms[c]) {
                 case NOTHING -> null;
+                case FACT -> facts[c].of(block, i);
                 case PATH -> directory.with(block, i);
                 case DEPTH -> (Object) depth;
                 case MOUNT -> mount;

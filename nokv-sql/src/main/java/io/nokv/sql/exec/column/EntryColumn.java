@@ -4,7 +4,8 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
-import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.catalog.FactColumn;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -34,6 +35,21 @@ public abstract class EntryColumn {
 
     public abstract Object value(byte[] names, long cell);
 
+    /** Returns the array that the cells of a block refer to. */
+    public byte[] bytes(EntryBlock block) {
+        return isNumber() || isDictionary() ? block.texts() : block.names();
+    }
+
+    /** Returns whether equal values have equal cells within one block, although the cells refer to {@link #bytes}. */
+    public boolean isDictionary() {
+        return false;
+    }
+
+    /** Returns whether the values in one block are their cells, as {@link #isBigint} promises for all blocks. */
+    public boolean isBigintIn(EntryBlock block) {
+        return isBigint();
+    }
+
     public static int from(long cell) {
         return (int) (cell >>> 32);
     }
@@ -45,7 +61,11 @@ public abstract class EntryColumn {
 
     /** Null when it takes a row. */
     public static EntryColumn of(String column) {
-        return FileRow.isFact(column) ? null : switch (column) {
+        if (FactColumn.named(column) instanceof FactColumn fact) {
+            // Different nanoseconds can be the same timestamp, so they are no cells.
+            return fact.field.isText() ? new Text(fact.field) : fact.isTime() ? null : new Fact(fact);
+        }
+        return switch (column) {
             case "" -> new Nothing();
             case "path", "depth", "mount", "target", "xattrs" -> null;
             case "extension" -> new Extension();
@@ -139,6 +159,60 @@ public abstract class EntryColumn {
         @Override
         public Object value(byte[] names, long cell) {
             return cell;
+        }
+    }
+
+    /** A source fact that is a number or a flag. */
+    private static final class Fact extends Numbers {
+        private final FactColumn fact;
+
+        Fact(FactColumn fact) {
+            super(fact.field);
+            this.fact = fact;
+        }
+
+        @Override
+        public boolean isBigintIn(EntryBlock block) {
+            return fact == FactColumn.ALLOCATED_BYTES && block.min(field) >= 0;
+        }
+
+        @Override
+        public Object value(byte[] names, long cell) {
+            return fact.of(cell);
+        }
+    }
+
+    /** A text from the dictionary of a block. An empty one is NULL. */
+    private static final class Text extends Numbers {
+        Text(Field field) {
+            super(field);
+        }
+
+        @Override
+        public boolean isNumber() {
+            return false;
+        }
+
+        @Override
+        public boolean isDictionary() {
+            return true;
+        }
+
+        @Override
+        public void read(EntryRows rows, long[] cells) {
+            super.read(rows, cells);
+            byte[] texts = rows.block().texts();
+            for (int i = 0; i < rows.count(); i++) {
+                long from = cells[i] + 1;
+                cells[i] = from << 32 | from + Byte.toUnsignedInt(texts[(int) cells[i]]);
+            }
+        }
+
+        @Override
+        public Object value(byte[] texts, long cell) {
+            return from(cell) == to(cell)
+                    ? null
+                    : new String(texts, from(cell), to(cell) - from(cell), StandardCharsets.UTF_8);
         }
     }
 

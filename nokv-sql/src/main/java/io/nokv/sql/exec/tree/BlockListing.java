@@ -159,15 +159,14 @@ final class BlockListing implements PathListing<BlockListing> {
     /** Returns the current entry with the fields of the walk. One lookup reads all entries of the block that need one. */
     Entry entry(FileColumns.Lookups lookups) {
         FileName name = block.name(at);
-        boolean all = lookups == FileColumns.Lookups.ALL;
-        if (!all && (lookups == FileColumns.Lookups.NONE || block.number(Field.TYPE, at) != SYMLINK)) {
+        if (lookups == FileColumns.Lookups.NONE || block.number(Field.TYPE, at) != SYMLINK) {
             return block.entry(at, directory, name);
         }
         if (lookedUp == null) {
             lookedUp = reads.view
                     .batchLookup(reads.mount,
                             IntStream.range(at, block.count())
-                                    .filter(i -> all || block.number(Field.TYPE, i) == SYMLINK)
+                                    .filter(i -> block.number(Field.TYPE, i) == SYMLINK)
                                     .mapToObj(i -> new EntryKey(directory, block.name(i))).toList())
                     .stream().filter(Objects::nonNull).collect(Collectors.toMap(Entry::name, entry -> entry));
         }

@@ -1,7 +1,6 @@
 package io.nokv.sql.exec.tree;
 
 import io.nokv.fsmeta.api.EntryBlock.Field;
-import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockReader;
@@ -12,7 +11,7 @@ import java.util.Set;
 public final class FileColumns {
     /** The entries that must be looked up, because blocks lack some of their columns. */
     enum Lookups {
-        NONE, SYMLINKS, ALL
+        NONE, SYMLINKS
     }
 
     private final BlockReader reader;
@@ -21,9 +20,7 @@ public final class FileColumns {
     /** @param columns indexes into the table's columns; -1 for a field that stays NULL */
     public FileColumns(int[] columns) {
         reader = new BlockReader(NamespaceTable.FILES.columns(), columns).withInodes();
-        lookups = names().stream().anyMatch(FileRow::isFact)
-                ? Lookups.ALL
-                : names().contains("target") ? Lookups.SYMLINKS : Lookups.NONE;
+        lookups = names().contains("target") ? Lookups.SYMLINKS : Lookups.NONE;
     }
 
     List<String> names() {
@@ -41,11 +38,6 @@ public final class FileColumns {
 
     Lookups lookups() {
         return lookups;
-    }
-
-    /** Returns whether each row needs a lookup. A walk batches these, but a scan does not. */
-    public boolean looksUpAll() {
-        return lookups == Lookups.ALL;
     }
 
     boolean areOfEntry() {

@@ -102,7 +102,7 @@ public final class FileReader {
         return new FileRow(Objects.requireNonNull(pathOf(entry.parent())) + "/" + entry.name().escaped(), entry, null);
     }
 
-    /** Returns the rows of entries that were read from blocks, and that therefore lack the targets of symlinks and the facts. */
+    /** Returns the rows of entries that were read from blocks, and that therefore lack the targets of symlinks. */
     List<FileRow> rowsOf(List<Entry> entries, FileColumns columns) {
         List<Entry> whole = columns.lookups() != FileColumns.Lookups.NONE
                 ? view.batchLookup(mount,

@@ -2,6 +2,7 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.sql.catalog.FactColumn;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.bounds.ColumnRange;
 import io.nokv.sql.exec.bounds.KeyBounds.Span;
@@ -85,7 +86,11 @@ final class BlockLowering {
         }
         List<Condition> complete = new ArrayList<>(cheap);
         if (!rest.isEmpty()) {
-            complete.add(BlockConditions.onRows(table, read, LeafShape.conjunction(rest, read)));
+            Condition ofRows = BlockConditions.onRows(table, read, LeafShape.conjunction(rest, read));
+            FactColumn only = read.length == 1 ? FactColumn.named(table.get(read[0]).name()) : null;
+            complete.add(only != null && only.field.isText() && rest.stream().allMatch(RexUtil::isDeterministic)
+                    ? BlockConditions.onDistinctTexts(only.field, ofRows)
+                    : ofRows);
         }
         return new TreeFilter(List.copyOf(cheap), List.copyOf(complete));
     }

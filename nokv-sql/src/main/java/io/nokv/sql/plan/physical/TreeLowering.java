@@ -11,7 +11,6 @@ import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.index.AttributeIndexScan;
 import io.nokv.sql.exec.scan.TableScan;
-import io.nokv.sql.exec.tree.FileColumns;
 import io.nokv.sql.exec.tree.FileScan;
 import io.nokv.sql.exec.tree.SubtreeScan;
 import io.nokv.sql.exec.tree.SwitchingWalk;
@@ -90,9 +89,7 @@ final class TreeLowering {
                 .apply(complete == null ? finder : SwitchingWalk.finder(complete, AccessChoice::switchRule, finder));
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
-        Scanned scanned = new FileColumns(shape.fields()).looksUpAll()
-                ? null
-                : scanned(NamespaceTable.FILES.columns(), true);
+        Scanned scanned = scanned(NamespaceTable.FILES.columns(), true);
         if (scanned != null) {
             FileScan.Output unfiltered = new FileScan.Output(shape.fieldsFor(List.of()), null, null);
             node = orScan(node,

@@ -176,4 +176,38 @@ class SpaceBrowserTest {
         browser.press("Control+Enter");
         browser.await(".result:has(.more-columns[hidden])", "narrow");
     }
+
+    @Test
+    void theRowOfAnOwnerOrAGroupOpens() throws Exception {
+        open("ada", PAGE + "&by=group&measure=files");
+        assertTable("gid 0|3|100%");
+        browser.click(".parts a", "gid 0");
+        browser.await(".only", "gid 0");
+        browser.click(".choice label", "Owner");
+        browser.click(".parts a", "bob");
+        assertTable("Files in this directory|1|50%", "logs|1|50%");
+        browser.click(".parts a", "logs");
+        assertTable("Files in this directory|1|100%");
+    }
+
+    @Test
+    void sharedHardLinksCountOnceAndAnUnreadDirectoryIsNotEmpty() throws Exception {
+        create("/days/1/f", 8, 8, "bob", 0);
+        root.write("INSERT INTO files (path, type) VALUES ('/days/2', 'DIRECTORY'), ('/days/3', 'DIRECTORY');"
+                + "INSERT INTO dentries (parent, name, inode) VALUES (INODE_OF('/days/2'), 'f', INODE_OF('/days/1/f'))");
+        LocalNamespace namespace = server.database().namespace();
+        namespace.apply(Mutation.SetAttr.refresh("default",
+                namespace.lookupPath("default", "/days/3".getBytes(UTF_8), false, 0).inode(), null,
+                SourceFacts.NONE.withScanState(SourceFacts.ScanState.UNREAD)), null);
+        open("root", "space?path=/days");
+        browser.await(".usage .big", "8 KiB in 1 file");
+        for (String page : List.of("space", "files")) {
+            open("root", page + "?path=/days/3");
+            browser.await(".notice", "/days/3 could not be read");
+            browser.await("main", page.equals("space") ? "No sizes are known" : "No entries are known");
+        }
+        open("root", "versions?path=/team");
+        browser.click("button", "Restore");
+        browser.await("dialog", "no file comes back");
+    }
 }

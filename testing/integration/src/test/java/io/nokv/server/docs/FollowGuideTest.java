@@ -58,6 +58,7 @@ final class FollowGuideTest {
             String output = "";
             for (Page.Block block : Page.of("docs/guides/follow.md").blocks()) {
                 String code = block.text().replace("/tmp", directory.toString())
+                        .replace("--init-groups", "--keep-groups") // Needs no root.
                         .replace("localhost:8090", server.grpcAddress())
                         .replace("localhost:8765", server.jdbcAddress());
                 switch (block.info()) {

@@ -1,0 +1,86 @@
+package io.nokv.load.purge;
+
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.FileSystems;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
+import java.time.Instant;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The comparison of indexed files with the source. It caches nothing, and changes nothing. Used by one thread. */
+public final class PurgeCheck implements AutoCloseable {
+    /** A file as the index had it. Its path is absolute and escaped. */
+    public record Candidate(String path, long inode, long size, long mtimeNs, long ctimeNs) {}
+
+    /**
+     * The reason why a file must stay.
+     *
+     * @param isError whether the file could not be checked
+     */
+    public record Objection(String reason, boolean isError) {}
+
+    private final Posix posix = Posix.open();
+    private final Instant cutoff;
+    private final boolean allowsNoatime;
+
+    public PurgeCheck(Instant cutoff, boolean allowsNoatime) {
+        this.cutoff = cutoff;
+        this.allowsNoatime = allowsNoatime;
+    }
+
+    /** Returns null if the file is unchanged, and has not been accessed since the cutoff. */
+    public @Nullable Objection check(Candidate file) {
+        byte[] path = NameEscapes.unescape(file.path);
+        int slash = -1;
+        for (int i = 0; i < path.length; i++) {
+            if (path[i] == 0 || path[0] != '/') {
+                return new Objection("the path is relative or contains a NUL", true);
+            }
+            slash = path[i] == '/' ? i : slash;
+        }
+        if (slash == path.length - 1 || path.length >= Posix.MAX_PATH_BYTES) {
+            return new Objection("the path names no file or is too long", true);
+        }
+        byte[] parent = Arrays.copyOf(path, Math.max(1, slash));
+        try (Posix.Directory directory = posix.openDirectory(parent, true)) {
+            byte[] real = directory.realPath();
+            if (!Arrays.equals(real, parent)) {
+                return new Objection(
+                        "the path has a symlink or is not canonical; its directory is " + NameEscapes.escape(real),
+                        false);
+            } else if (!allowsNoatime && FileSystems.lacksAccessTimes(parent)) {
+                return new Objection(
+                        "its file system records no access times; pass --allow-noatime to list files that may be in use",
+                        true);
+            }
+            String difference = difference(file,
+                    directory.freshStatus(Arrays.copyOfRange(path, slash + 1, path.length)));
+            return difference == null ? null : new Objection(difference, false);
+        } catch (PosixException e) {
+            return e.vanished()
+                    ? new Objection("it no longer exists", false)
+                    : new Objection(String.valueOf(e.getMessage()), true);
+        }
+    }
+
+    /** A new file that reuses the inode number has another ctime, which no program can set. */
+    private @Nullable String difference(Candidate file, FileStatus now) {
+        if (now.type() == FileType.DIRECTORY) {
+            return "it is a directory";
+        } else if (now.inode() != file.inode) {
+            return "it was replaced";
+        } else if (now.size() != file.size || now.mtimeNs() != file.mtimeNs || now.ctimeNs() != file.ctimeNs) {
+            return "its size, mtime or ctime has changed";
+        }
+        Instant accessed = Instant.ofEpochSecond(0, now.atimeNs());
+        return accessed.isBefore(cutoff) ? null : "it was accessed at " + accessed;
+    }
+
+    @Override
+    public void close() {
+        posix.close();
+    }
+}

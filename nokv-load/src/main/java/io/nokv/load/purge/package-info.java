@@ -1,0 +1,2 @@
+/** The check of a purge list against the source, just before the deletion. */
+package io.nokv.load.purge;
