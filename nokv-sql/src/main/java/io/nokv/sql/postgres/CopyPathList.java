@@ -103,7 +103,7 @@ final class CopyPathList implements CopyReceiver {
         String table = statement.source().replaceAll("[\"\\s]", "").toLowerCase(Locale.ROOT);
         boolean hidden = Stream.concat(catalog.defined().stream(), catalog.tables().stream())
                 .anyMatch(other -> other.name().equalsIgnoreCase("files") && other.type().contains("TEMPORARY"));
-        boolean qualified = table.equalsIgnoreCase(catalog.schema() + ".files")
+        boolean qualified = table.equalsIgnoreCase(catalog.searchPath().getLast() + ".files")
                 || catalog.twins().stream().anyMatch(schema -> table.equalsIgnoreCase(schema + ".files"));
         return (qualified || (table.equals("files") && !hidden))
                 && !statement.options().getOrDefault("format", "").equalsIgnoreCase("binary");

@@ -5,6 +5,7 @@ import static io.nokv.server.clients.ClientServer.execute;
 import static io.nokv.server.clients.ClientServer.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
@@ -13,6 +14,7 @@ import io.nokv.server.config.ConfigFile;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 /** PostgreSQL mode as commands, drivers and stock programs see it. */
 @Tag(Tier.SYSTEM)
@@ -95,6 +98,15 @@ class PostgresModeClientsTest {
                     execute(connection, "DROP TABLE snapshots");
                 }
             }
+        }
+    }
+
+    @Test
+    void aDumpOfATableNamedFilesCreatesNoFile() throws SQLException {
+        try (LocalServer server = start(); Connection connection = DriverManager.getConnection(url(server))) {
+            assertEquals("42P01",
+                    assertThrows(SQLException.class, () -> connection.unwrap(PGConnection.class).getCopyAPI()
+                            .copyIn("COPY public.files (path) FROM STDIN", new StringReader("/a\n"))).getSQLState());
         }
     }
 
