@@ -273,6 +273,7 @@ class JournalCalls(Calls):
             if source.served >= wanted:
                 return Source.parse(source)
             is_answered = (source.health.compared_request if complete else source.health.applied_request) >= wanted
+            is_answered |= any(one.request == wanted and one.answered for one in source.scans.subtrees)
             causes = [one.message for one in source.health.problems if one.fails_waits]
             if is_answered and not causes:
                 return Source.parse(source)

@@ -311,24 +311,28 @@ class ChangeSourceRequest(_message.Message):
         __slots__ = []
         def __init__(self) -> None: ...
     class Report(_message.Message):
-        __slots__ = ["compared_ms", "health", "lag_ms", "memo", "problem", "release", "served", "token"]
+        __slots__ = ["answered", "compared_ms", "health", "lag_ms", "memo", "problem", "progress", "release", "served", "token"]
+        ANSWERED_FIELD_NUMBER: _ClassVar[int]
         COMPARED_MS_FIELD_NUMBER: _ClassVar[int]
         HEALTH_FIELD_NUMBER: _ClassVar[int]
         LAG_MS_FIELD_NUMBER: _ClassVar[int]
         MEMO_FIELD_NUMBER: _ClassVar[int]
         PROBLEM_FIELD_NUMBER: _ClassVar[int]
+        PROGRESS_FIELD_NUMBER: _ClassVar[int]
         RELEASE_FIELD_NUMBER: _ClassVar[int]
         SERVED_FIELD_NUMBER: _ClassVar[int]
         TOKEN_FIELD_NUMBER: _ClassVar[int]
+        answered: _containers.RepeatedScalarFieldContainer[int]
         compared_ms: int
         health: SourceHealthInfo
         lag_ms: int
         memo: str
         problem: str
+        progress: SourceScansInfo.Progress
         release: bool
         served: int
         token: int
-        def __init__(self, token: _Optional[int] = ..., lag_ms: _Optional[int] = ..., compared_ms: _Optional[int] = ..., served: _Optional[int] = ..., problem: _Optional[str] = ..., memo: _Optional[str] = ..., release: bool = ..., health: _Optional[_Union[SourceHealthInfo, _Mapping]] = ...) -> None: ...
+        def __init__(self, token: _Optional[int] = ..., lag_ms: _Optional[int] = ..., compared_ms: _Optional[int] = ..., served: _Optional[int] = ..., problem: _Optional[str] = ..., memo: _Optional[str] = ..., release: bool = ..., health: _Optional[_Union[SourceHealthInfo, _Mapping]] = ..., progress: _Optional[_Union[SourceScansInfo.Progress, _Mapping]] = ..., answered: _Optional[_Iterable[int]] = ...) -> None: ...
     class Request(_message.Message):
         __slots__ = ["complete"]
         COMPLETE_FIELD_NUMBER: _ClassVar[int]
@@ -931,6 +935,43 @@ class FindByXattrResponse(_message.Message):
     next: bytes
     version: int
     def __init__(self, found: _Optional[_Iterable[_Union[FindByXattrResponse.Found, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class FindIdentitiesRequest(_message.Message):
+    __slots__ = ["directory", "identities", "mount"]
+    class Identity(_message.Message):
+        __slots__ = ["birth_ns", "inode"]
+        BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
+        INODE_FIELD_NUMBER: _ClassVar[int]
+        birth_ns: int
+        inode: int
+        def __init__(self, inode: _Optional[int] = ..., birth_ns: _Optional[int] = ...) -> None: ...
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    IDENTITIES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    identities: _containers.RepeatedCompositeFieldContainer[FindIdentitiesRequest.Identity]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., identities: _Optional[_Iterable[_Union[FindIdentitiesRequest.Identity, _Mapping]]] = ...) -> None: ...
+
+class FindIdentitiesResponse(_message.Message):
+    __slots__ = ["results"]
+    class Match(_message.Message):
+        __slots__ = ["entry", "path", "trashed"]
+        ENTRY_FIELD_NUMBER: _ClassVar[int]
+        PATH_FIELD_NUMBER: _ClassVar[int]
+        TRASHED_FIELD_NUMBER: _ClassVar[int]
+        entry: EntryInfo
+        path: bytes
+        trashed: bool
+        def __init__(self, path: _Optional[bytes] = ..., entry: _Optional[_Union[EntryInfo, _Mapping]] = ..., trashed: bool = ...) -> None: ...
+    class Matches(_message.Message):
+        __slots__ = ["matches"]
+        MATCHES_FIELD_NUMBER: _ClassVar[int]
+        matches: _containers.RepeatedCompositeFieldContainer[FindIdentitiesResponse.Match]
+        def __init__(self, matches: _Optional[_Iterable[_Union[FindIdentitiesResponse.Match, _Mapping]]] = ...) -> None: ...
+    RESULTS_FIELD_NUMBER: _ClassVar[int]
+    results: _containers.RepeatedCompositeFieldContainer[FindIdentitiesResponse.Matches]
+    def __init__(self, results: _Optional[_Iterable[_Union[FindIdentitiesResponse.Matches, _Mapping]]] = ...) -> None: ...
 
 class FinishChangesRequest(_message.Message):
     __slots__ = ["consumer", "ids", "mount"]
@@ -1721,7 +1762,7 @@ class PathSpec(_message.Message):
     def __init__(self, path: _Optional[bytes] = ..., start: _Optional[int] = ..., symlinks: _Optional[_Union[PathSpec.Symlinks, str]] = ...) -> None: ...
 
 class PipelineCall(_message.Message):
-    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "attach_draft", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "find_by_xattr", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_consumers", "list_drafts", "list_holds", "list_indexes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "measure_retained_blobs", "measure_snapshot_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
+    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "attach_draft", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "find_by_xattr", "find_identities", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_consumers", "list_drafts", "list_holds", "list_indexes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "measure_retained_blobs", "measure_snapshot_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
     ABORT_UPLOADS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGE_BLOBS_FIELD_NUMBER: _ClassVar[int]
     APPLY_FIELD_NUMBER: _ClassVar[int]
@@ -1753,6 +1794,7 @@ class PipelineCall(_message.Message):
     ERA_FIELD_NUMBER: _ClassVar[int]
     ESTIMATE_SNAPSHOT_SPACE_FIELD_NUMBER: _ClassVar[int]
     FIND_BY_XATTR_FIELD_NUMBER: _ClassVar[int]
+    FIND_IDENTITIES_FIELD_NUMBER: _ClassVar[int]
     FINISH_HOLD_FIELD_NUMBER: _ClassVar[int]
     GET_ATTR_FIELD_NUMBER: _ClassVar[int]
     GET_BLOB_OWNERSHIP_FIELD_NUMBER: _ClassVar[int]
@@ -1859,6 +1901,7 @@ class PipelineCall(_message.Message):
     era: int
     estimate_snapshot_space: ListSnapshotsRequest
     find_by_xattr: FindByXattrRequest
+    find_identities: FindIdentitiesRequest
     finish_hold: FinishHoldRequest
     get_attr: GetAttrRequest
     get_blob_ownership: GetBlobOwnershipRequest
@@ -1934,7 +1977,7 @@ class PipelineCall(_message.Message):
     transact: TransactRequest
     unlink: UnlinkRequest
     write_content: WriteContentRequest
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., attach_draft: _Optional[_Union[AttachDraftRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., measure_retained_blobs: _Optional[_Union[MeasureRetainedBlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., attach_draft: _Optional[_Union[AttachDraftRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., measure_retained_blobs: _Optional[_Union[MeasureRetainedBlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., find_identities: _Optional[_Union[FindIdentitiesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
 
 class PipelineError(_message.Message):
     __slots__ = ["code", "message", "reason", "region_unavailable", "retryable", "step"]
@@ -1953,7 +1996,7 @@ class PipelineError(_message.Message):
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retryable: bool = ..., step: _Optional[int] = ..., region_unavailable: bool = ...) -> None: ...
 
 class PipelineReply(_message.Message):
-    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_ownership", "blob_states", "blobs", "changes", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "index", "indexes", "journal", "list_path", "lookup", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_version", "released_blobs", "resolved_version", "restored_mount", "restored_tables", "retained_blobs", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stat", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
+    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_ownership", "blob_states", "blobs", "changes", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "identities", "index", "indexes", "journal", "list_path", "lookup", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_version", "released_blobs", "resolved_version", "restored_mount", "restored_tables", "retained_blobs", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stat", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
     AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
     AUTHORITY_FIELD_NUMBER: _ClassVar[int]
     BATCH_GET_ATTR_FIELD_NUMBER: _ClassVar[int]
@@ -1976,6 +2019,7 @@ class PipelineReply(_message.Message):
     GET_LOCK_FIELD_NUMBER: _ClassVar[int]
     HOLDS_FIELD_NUMBER: _ClassVar[int]
     HOLD_FIELD_NUMBER: _ClassVar[int]
+    IDENTITIES_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     INDEXES_FIELD_NUMBER: _ClassVar[int]
     INDEX_FIELD_NUMBER: _ClassVar[int]
@@ -2037,6 +2081,7 @@ class PipelineReply(_message.Message):
     hold: HoldInfo
     holds: ListHoldsResponse
     id: int
+    identities: FindIdentitiesResponse
     index: IndexInfo
     indexes: ListIndexesResponse
     journal: JournalResponse
@@ -2074,7 +2119,7 @@ class PipelineReply(_message.Message):
     uploads: UploadsResponse
     xattr: GetXattrResponse
     xattrs: ListXattrsResponse
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., retained_blobs: _Optional[_Union[MeasureRetainedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., retained_blobs: _Optional[_Union[MeasureRetainedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., identities: _Optional[_Union[FindIdentitiesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
 
 class PipelineRequest(_message.Message):
     __slots__ = ["calls", "horizon"]
@@ -2928,7 +2973,7 @@ class SourceHealthInfo(_message.Message):
     def __init__(self, last_event_at_ms: _Optional[int] = ..., rejected_events: _Optional[int] = ..., repaired_entries: _Optional[int] = ..., maintains_atime: bool = ..., problems: _Optional[_Iterable[_Union[SourceHealthInfo.Problem, _Mapping]]] = ..., applied_request: _Optional[int] = ..., compared_request: _Optional[int] = ..., failed_request: _Optional[int] = ...) -> None: ...
 
 class SourceInfo(_message.Message):
-    __slots__ = ["active", "address", "caught_up_at_ms", "compared_at_ms", "directory", "events", "follower", "health", "last_complete_request", "last_request", "memo", "problem", "reports", "served", "token"]
+    __slots__ = ["active", "address", "caught_up_at_ms", "compared_at_ms", "directory", "events", "follower", "health", "last_complete_request", "last_request", "memo", "problem", "reports", "scans", "served", "token"]
     ACTIVE_FIELD_NUMBER: _ClassVar[int]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
     CAUGHT_UP_AT_MS_FIELD_NUMBER: _ClassVar[int]
@@ -2942,6 +2987,7 @@ class SourceInfo(_message.Message):
     MEMO_FIELD_NUMBER: _ClassVar[int]
     PROBLEM_FIELD_NUMBER: _ClassVar[int]
     REPORTS_FIELD_NUMBER: _ClassVar[int]
+    SCANS_FIELD_NUMBER: _ClassVar[int]
     SERVED_FIELD_NUMBER: _ClassVar[int]
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     active: bool
@@ -2957,9 +3003,44 @@ class SourceInfo(_message.Message):
     memo: str
     problem: str
     reports: int
+    scans: SourceScansInfo
     served: int
     token: int
-    def __init__(self, directory: _Optional[int] = ..., address: _Optional[str] = ..., events: _Optional[str] = ..., follower: _Optional[str] = ..., active: bool = ..., caught_up_at_ms: _Optional[int] = ..., compared_at_ms: _Optional[int] = ..., problem: _Optional[str] = ..., last_request: _Optional[int] = ..., last_complete_request: _Optional[int] = ..., served: _Optional[int] = ..., health: _Optional[_Union[SourceHealthInfo, _Mapping]] = ..., token: _Optional[int] = ..., reports: _Optional[int] = ..., memo: _Optional[str] = ...) -> None: ...
+    def __init__(self, directory: _Optional[int] = ..., address: _Optional[str] = ..., events: _Optional[str] = ..., follower: _Optional[str] = ..., active: bool = ..., caught_up_at_ms: _Optional[int] = ..., compared_at_ms: _Optional[int] = ..., problem: _Optional[str] = ..., last_request: _Optional[int] = ..., last_complete_request: _Optional[int] = ..., served: _Optional[int] = ..., health: _Optional[_Union[SourceHealthInfo, _Mapping]] = ..., scans: _Optional[_Union[SourceScansInfo, _Mapping]] = ..., token: _Optional[int] = ..., reports: _Optional[int] = ..., memo: _Optional[str] = ...) -> None: ...
+
+class SourceScansInfo(_message.Message):
+    __slots__ = ["last_whole_complete_request", "last_whole_request", "progress", "subtrees"]
+    class Progress(_message.Message):
+        __slots__ = ["checkpoint", "entries", "queued", "started_at_ms"]
+        CHECKPOINT_FIELD_NUMBER: _ClassVar[int]
+        ENTRIES_FIELD_NUMBER: _ClassVar[int]
+        QUEUED_FIELD_NUMBER: _ClassVar[int]
+        STARTED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+        checkpoint: bytes
+        entries: int
+        queued: int
+        started_at_ms: int
+        def __init__(self, started_at_ms: _Optional[int] = ..., entries: _Optional[int] = ..., queued: _Optional[int] = ..., checkpoint: _Optional[bytes] = ...) -> None: ...
+    class Subtree(_message.Message):
+        __slots__ = ["answered", "complete", "path", "request"]
+        ANSWERED_FIELD_NUMBER: _ClassVar[int]
+        COMPLETE_FIELD_NUMBER: _ClassVar[int]
+        PATH_FIELD_NUMBER: _ClassVar[int]
+        REQUEST_FIELD_NUMBER: _ClassVar[int]
+        answered: bool
+        complete: bool
+        path: bytes
+        request: int
+        def __init__(self, request: _Optional[int] = ..., path: _Optional[bytes] = ..., complete: bool = ..., answered: bool = ...) -> None: ...
+    LAST_WHOLE_COMPLETE_REQUEST_FIELD_NUMBER: _ClassVar[int]
+    LAST_WHOLE_REQUEST_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
+    SUBTREES_FIELD_NUMBER: _ClassVar[int]
+    last_whole_complete_request: int
+    last_whole_request: int
+    progress: SourceScansInfo.Progress
+    subtrees: _containers.RepeatedCompositeFieldContainer[SourceScansInfo.Subtree]
+    def __init__(self, last_whole_request: _Optional[int] = ..., last_whole_complete_request: _Optional[int] = ..., subtrees: _Optional[_Iterable[_Union[SourceScansInfo.Subtree, _Mapping]]] = ..., progress: _Optional[_Union[SourceScansInfo.Progress, _Mapping]] = ...) -> None: ...
 
 class StatRequest(_message.Message):
     __slots__ = ["mount", "path", "version", "with_content", "with_xattrs"]

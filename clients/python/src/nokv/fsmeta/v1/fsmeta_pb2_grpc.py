@@ -355,6 +355,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesResponse.FromString,
                 )
+        self.FindIdentities = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/FindIdentities',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesResponse.FromString,
+                )
         self.CheckUsage = channel.unary_stream(
                 '/nokv.fsmeta.v1.FSMetadata/CheckUsage',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUsageRequest.SerializeToString,
@@ -1087,6 +1092,13 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def FindIdentities(self, request, context):
+        """Finds the entries below a directory by their identity in the source. Errors: NOT_FOUND, MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def CheckUsage(self, request, context):
         """Recounts all files of a mount at the latest version, without blocking changes, and reports where the recorded usage differs.
         `repair` corrects the differences. Responses report progress, and the last one has the findings. Errors: MOUNT_NOT_FOUND,
@@ -1777,6 +1789,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.ListSources,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesResponse.SerializeToString,
+            ),
+            'FindIdentities': grpc.unary_unary_rpc_method_handler(
+                    servicer.FindIdentities,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesResponse.SerializeToString,
             ),
             'CheckUsage': grpc.unary_stream_rpc_method_handler(
                     servicer.CheckUsage,
@@ -3157,6 +3174,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListSources',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def FindIdentities(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/FindIdentities',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

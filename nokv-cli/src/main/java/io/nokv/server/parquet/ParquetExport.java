@@ -67,6 +67,7 @@ public final class ParquetExport implements Consumer<Node> {
               optional binary group_name (STRING);
               optional int64 source_inode;
               optional int64 source_birth_ns;
+              optional int64 source_ctime_ns;
             }""");
 
     private final ParquetOutput output;
@@ -94,7 +95,7 @@ public final class ParquetExport implements Consumer<Node> {
                 content.etag().isEmpty() ? null : content.etag(), facts.knownAllocatedBytes(),
                 facts.ownerName().isEmpty() ? null : facts.ownerName(),
                 facts.groupName().isEmpty() ? null : facts.groupName(), facts.inode() == 0 ? null : facts.inode(),
-                facts.birthNs() == 0 ? null : facts.birthNs()};
+                facts.birthNs() == 0 ? null : facts.birthNs(), facts.ctimeNs() == 0 ? null : facts.ctimeNs()};
         output.write(out -> {
             for (int i = 0; i < values.length; i++) {
                 if (values[i] != null) {

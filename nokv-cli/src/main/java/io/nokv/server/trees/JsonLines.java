@@ -113,6 +113,9 @@ public final class JsonLines implements Consumer<Node>, AutoCloseable {
         if (facts.birthNs() != 0) {
             out.writeNumberField("source_birth_ns", facts.birthNs());
         }
+        if (facts.ctimeNs() != 0) {
+            out.writeNumberField("source_ctime_ns", facts.ctimeNs());
+        }
     }
 
     private void writeContent(Content content) throws IOException {

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param problem the messages of the open problems, as far as they fit; empty if there is none
  * @param requests the requests to catch up
  * @param lease only for the follower that holds it; otherwise {@link Lease#NONE}
+ * @param scans null before data format 6
  */
 public record Source(long directory, String address, String events, String follower, boolean isActive,
         long caughtUpAtMillis, long comparedAtMillis, String problem, Requests requests, Lease lease,
-        SourceHealth health) {
+        SourceHealth health, @Nullable SourceScans scans) {
     public static final int MAX_PER_MOUNT = 1_000;
     /** The limit for the address and for the problem. */
     public static final int MAX_TEXT_BYTES = 4_096;
@@ -32,6 +33,13 @@ public record Source(long directory, String address, String events, String follo
             long caughtUpAtMillis, long comparedAtMillis, String problem, Requests requests, Lease lease) {
         this(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, problem, requests,
                 lease, SourceHealth.UNKNOWN);
+    }
+
+    public Source(long directory, String address, String events, String follower, boolean isActive,
+            long caughtUpAtMillis, long comparedAtMillis, String problem, Requests requests, Lease lease,
+            SourceHealth health) {
+        this(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, problem, requests,
+                lease, health, null);
     }
 
     /**
@@ -55,12 +63,17 @@ public record Source(long directory, String address, String events, String follo
 
     public Source withLease(Lease other) {
         return new Source(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, problem,
-                requests, other, health);
+                requests, other, health, scans);
+    }
+
+    public Source withScans(@Nullable SourceScans other) {
+        return new Source(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, problem,
+                requests, lease, health, other);
     }
 
     public Source withProblem(String other) {
         return new Source(directory, address, events, follower, isActive, caughtUpAtMillis, comparedAtMillis, other,
-                requests, lease, health);
+                requests, lease, health, scans);
     }
 
     /** Returns the open problems. A follower of release 0.4.0 reports only one message, without a path or a time. */
@@ -77,7 +90,9 @@ public record Source(long directory, String address, String events, String follo
 
     private boolean isWorkedThrough(long request, boolean isComplete) {
         return Math.max(requests.served(),
-                isComplete ? health.answers().compared() : health.answers().applied()) >= request;
+                isComplete ? health.answers().compared() : health.answers().applied()) >= request
+                || (scans != null
+                        && scans.subtrees().stream().anyMatch(each -> each.request() == request && each.isAnswered()));
     }
 
     /**

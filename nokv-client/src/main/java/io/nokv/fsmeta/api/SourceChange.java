@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.api;
 
+import java.util.List;
+
 /** A change of a {@link Source}. */
 public sealed interface SourceChange {
     /**
@@ -17,9 +19,17 @@ public sealed interface SourceChange {
      * @param comparedMillis the time since the start of a comparison that has completed since the last report; -1 if none has
      * @param served the last request that is fulfilled
      * @param releases whether the lease ends now
+     * @param answered the requests for {@linkplain SourceScans#subtrees subtrees} that the follower has answered
      */
     record Report(long token, long lagMillis, long comparedMillis, long served, String problem, String memo,
-            boolean releases, SourceHealth health) implements SourceChange {
+            boolean releases, SourceHealth health, SourceScans.Progress progress,
+            List<Long> answered) implements SourceChange {
+        public Report(long token, long lagMillis, long comparedMillis, long served, String problem, String memo,
+                boolean releases, SourceHealth health) {
+            this(token, lagMillis, comparedMillis, served, problem, memo, releases, health, SourceScans.Progress.NONE,
+                    List.of());
+        }
+
         public Report(long token, long lagMillis, long comparedMillis, long served, String problem, String memo,
                 boolean releases) {
             this(token, lagMillis, comparedMillis, served, problem, memo, releases, SourceHealth.UNKNOWN);
@@ -28,7 +38,7 @@ public sealed interface SourceChange {
 
     /**
      * Asks the follower to catch up with the present. It has done so once {@link Source.Requests#served} has reached the result's last request. The
-     * directory may also be one below a followed directory.
+     * directory may also be one below a followed directory, and the request then concerns only that subtree.
      *
      * @param isComplete whether changes count whose events are missing; that takes a comparison
      */

@@ -21,4 +21,10 @@ record RemoteSources(ClientConnection connection) implements Sources {
     public Source change(String mount, long directory, SourceChange change) {
         return WireSources.source(connection.call(Rpc.CHANGE_SOURCE, WireSources.request(mount, directory, change)));
     }
+
+    @Override
+    public List<List<Sources.Match>> find(String mount, long directory, List<Sources.Identity> identities) {
+        return WireSources
+                .matches(connection.call(Rpc.FIND_IDENTITIES, WireSources.findRequest(mount, directory, identities)));
+    }
 }

@@ -9,12 +9,14 @@ import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceHealth.Problem;
+import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.fsmeta.api.Sources;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sources as one user has them. A user who sees a directory sees its source and may wait for it. A grant below a followed directory shows as a
@@ -52,10 +54,7 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
     public Source change(String mount, long directory, SourceChange change) {
         Set<Long> directories = rights.requireRead(mount);
         try (NamespaceView view = CallGuard.latest(all)) {
-            if (directories != null && !new SubtreeView(view, mount, directories, rights).has(directory)) {
-                throw new NamespaceException(Reason.NOT_FOUND,
-                        "directory " + directory + " does not exist in mount " + mount);
-            }
+            requireVisible(view, mount, directories, directory);
             if (!(change instanceof SourceChange.Request)) {
                 rights.requireWholeTrees("following a source");
                 if (rights.changeable(mount) != null) {
@@ -76,6 +75,23 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
         }
     }
 
+    @Override
+    public List<List<Sources.Match>> find(String mount, long directory, List<Sources.Identity> identities) {
+        Set<Long> directories = rights.requireRead(mount);
+        try (NamespaceView view = CallGuard.latest(all)) {
+            requireVisible(view, mount, directories, directory);
+        }
+        rights.requireWholeTrees("searching the identities of a source");
+        return all.sources().find(mount, directory, identities);
+    }
+
+    private void requireVisible(NamespaceView view, String mount, @Nullable Set<Long> directories, long directory) {
+        if (directories != null && !new SubtreeView(view, mount, directories, rights).has(directory)) {
+            throw new NamespaceException(Reason.NOT_FOUND,
+                    "directory " + directory + " does not exist in mount " + mount);
+        }
+    }
+
     private static Ancestors ancestors(NamespaceView view, String mount) {
         return Ancestors.of(mount,
                 directory -> view.parentsOf(mount, directory).stream().findFirst().orElse(Ancestors.NONE));
@@ -93,8 +109,10 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
     private Source below(Source source, long directory, NamespaceView view, String mount) {
         String path = SourceHealth.relativePath(view.pathOf(mount, source.directory()), view.pathOf(mount, directory));
         List<Problem> problems = source.problems().stream().filter(problem -> problem.concerns(path)).toList();
-        return with(source, directory, HIDDEN, HIDDEN, new SourceHealth(0, -1, -1, source.health().accessTimes(),
-                hide(problems, path), source.health().answers()));
+        SourceScans scans = source.scans();
+        return with(source.withScans(scans == null ? null : scans.with(scans.subtrees(), SourceScans.Progress.NONE)),
+                directory, HIDDEN, HIDDEN, new SourceHealth(0, -1, -1, source.health().accessTimes(),
+                        hide(problems, path), source.health().answers()));
     }
 
     /** Returns problems without their messages, and with their paths relative to {@code top}. */
@@ -113,6 +131,6 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
     private static Source with(Source source, long directory, String address, String follower, SourceHealth health) {
         return new Source(directory, address, source.events(), follower, source.isActive(), source.caughtUpAtMillis(),
                 source.comparedAtMillis(), health.problems().isEmpty() ? "" : HIDDEN_PROBLEM, source.requests(),
-                source.lease(), health);
+                source.lease(), health, source.scans());
     }
 }

@@ -23,6 +23,8 @@ import io.nokv.proto.fsmeta.v1.ChangeSourceRequest;
 import io.nokv.proto.fsmeta.v1.ConfigureSnapshotsRequest;
 import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.EstimateSnapshotSpaceResponse;
+import io.nokv.proto.fsmeta.v1.FindIdentitiesRequest;
+import io.nokv.proto.fsmeta.v1.FindIdentitiesResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
@@ -79,6 +81,7 @@ final class AdminCalls {
         binder.bind(Rpc.LIST_OWNED_OBJECTS, this::listOwnedObjects);
         binder.bind(Rpc.CHANGE_SOURCE, this::changeSource);
         binder.bind(Rpc.LIST_SOURCES, this::sources);
+        binder.bind(Rpc.FIND_IDENTITIES, this::findIdentities);
         binder.bind(Rpc.GET_MOUNT, this::mount);
         binder.bind(Rpc.LIST_MOUNTS, this::mounts);
         binder.bind(Rpc.GET_QUOTA_USAGE, this::quota);
@@ -254,6 +257,11 @@ final class AdminCalls {
     SourceInfo changeSource(ChangeSourceRequest q) {
         return WireSources.source(
                 namespace.sources().change(WireRequests.mount(q.getMount()), q.getDirectory(), WireSources.change(q)));
+    }
+
+    FindIdentitiesResponse findIdentities(FindIdentitiesRequest q) {
+        return WireSources.matches(namespace.sources().find(WireRequests.mount(q.getMount()), q.getDirectory(),
+                WireSources.identities(q)));
     }
 
     ListSourcesResponse sources(ListSourcesRequest q) {

@@ -110,7 +110,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
 
     record JobLease(long mount, String job) implements RowKey {}
 
-    /** One of the rows that {@link SourceRecord} describes. The number is a directory, a token or 0. */
+    /** One of the rows that {@link SourceRecord} describes. The number is an inode, a token or 0. */
     record SourceRow(long mount, int part, long number) implements RowKey {}
 
     /** How far an unfinished index has got. */
@@ -336,7 +336,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
             }
             case SESSION_FILE -> new SessionFile(mount, group, in.orderedUnsigned(), in.orderedUnsigned());
             case ANCHOR -> new Anchor(ofSettings, in.orderedUnsigned());
-            case SOURCE -> new SourceRow(mount, in.u8(), in.orderedUnsigned());
+            case SOURCE -> SourceRecord.parseKey(mount, in);
             case JOB_LEASE -> new JobLease(mount, new String(in.rest(), StandardCharsets.UTF_8));
             case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
             case INDEX_ENTRY -> new IndexEntry(mount, in.orderedUnsigned(), IndexedValue.read(in),

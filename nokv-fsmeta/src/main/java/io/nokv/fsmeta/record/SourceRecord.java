@@ -1,19 +1,25 @@
 package io.nokv.fsmeta.record;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row of a directory that follows a source. Mutable, and not thread-safe. The fields are those of {@link Source}.
  *
  * <p>Two more rows of the same kind are markers. One exists for each valid token, so that the changes of a follower can check a row that its reports do
  * not touch. The other is rewritten by each new source, so that two overlapping ones cannot be created at once.
+ *
+ * <p>The remaining markers form the identity map. Their keys have the inode number in the source, a hash of the birth time, and the entry's inode.
  */
 public final class SourceRecord {
     /** Distinguishes a follower's token from the era of a subtree authority, which is a version. */
@@ -21,10 +27,13 @@ public final class SourceRecord {
 
     /** The version of a value that ends with the health. It belongs to data format 5. */
     private static final int WITH_HEALTH = 2;
+    /** The version of a value in which the scans follow the health. It belongs to data format 6. */
+    private static final int WITH_SCANS = 3;
 
     private static final int SOURCE = 0;
     private static final int TOKEN = 1;
     private static final int CREATION = 2;
+    private static final int IDENTITY = 3;
 
     public String address = "";
     public String events = "";
@@ -40,6 +49,7 @@ public final class SourceRecord {
     public long comparedAtMillis;
     public Source.Requests requests = new Source.Requests(0, 0, 0);
     public SourceHealth health = SourceHealth.UNKNOWN;
+    public @Nullable SourceScans scans;
 
     private static ByteWriter start(long mount, int part) {
         return Keys.start(mount, Keys.MOUNT_GROUP, RowKind.SOURCE).u8(part);
@@ -61,6 +71,33 @@ public final class SourceRecord {
         return start(mount, CREATION).orderedUnsigned(0).toBytes();
     }
 
+    public static byte[] identityPrefix(long mount, long sourceInode) {
+        return start(mount, IDENTITY).u64(sourceInode).toBytes();
+    }
+
+    /** Returns the key that maps an identity to an inode, or null if the facts are not mapped. */
+    public static byte @Nullable [] identityKey(long mount, long inode, SourceFacts facts) {
+        return facts.isMapped() && facts.inode() != 0
+                ? start(mount, IDENTITY).u64(facts.inode()).u32(Long.hashCode(facts.birthNs())).orderedUnsigned(inode)
+                        .toBytes()
+                : null;
+    }
+
+    /** Returns the inode in a key that starts with an {@link #identityPrefix}, or 0 if the key has another birth time. */
+    public static long mappedInode(byte[] key, int prefixBytes, long birthNs) {
+        ByteReader in = new ByteReader(key, prefixBytes, key.length - prefixBytes);
+        int hash = in.u32();
+        return hash == 0 || birthNs == 0 || hash == Long.hashCode(birthNs) ? in.orderedUnsigned() : 0;
+    }
+
+    static RowKey.SourceRow parseKey(long mount, ByteReader in) {
+        int part = in.u8();
+        if (part == IDENTITY) {
+            in.raw(Long.BYTES + Integer.BYTES);
+        }
+        return new RowKey.SourceRow(mount, part, in.orderedUnsigned());
+    }
+
     /** Throws CORRUPTION unless {@code value} fits its key. */
     public static void verify(RowKey.SourceRow key, byte[] value) {
         if (key.part() == SOURCE) {
@@ -77,12 +114,14 @@ public final class SourceRecord {
     /** Returns the source without its lease. */
     public Source source(long directory, long nowMillis) {
         return new Source(directory, address, events, follower, isActive(nowMillis), caughtUpAtMillis,
-                comparedAtMillis, problem, requests, Source.Lease.NONE, health);
+                comparedAtMillis, problem, requests, Source.Lease.NONE, health,
+                scans == null ? null : scans.withoutPaths());
     }
 
     public byte[] encode() {
-        boolean hasHealth = !health.equals(SourceHealth.UNKNOWN);
-        ByteWriter out = ValueHeader.write(RowKind.SOURCE, hasHealth ? WITH_HEALTH : ValueHeader.VERSION);
+        boolean hasHealth = scans != null || !health.equals(SourceHealth.UNKNOWN);
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE,
+                scans != null ? WITH_SCANS : hasHealth ? WITH_HEALTH : ValueHeader.VERSION);
         for (String text : new String[]{address, events, follower, problem, memo}) {
             out.bytes(text.getBytes(UTF_8));
         }
@@ -92,7 +131,31 @@ public final class SourceRecord {
         if (hasHealth) {
             writeHealth(out);
         }
+        if (scans != null) {
+            writeScans(scans, out);
+        }
         return out.toBytes();
+    }
+
+    private static void writeScans(SourceScans scans, ByteWriter out) {
+        out.varint(scans.subtrees().size());
+        for (SourceScans.Subtree each : scans.subtrees()) {
+            out.varint(each.request()).bytes(each.path().getBytes(ISO_8859_1)).u8(each.isComplete() ? 1 : 0)
+                    .u8(each.isAnswered() ? 1 : 0);
+        }
+        SourceScans.Progress progress = scans.progress();
+        out.varint(scans.lastWhole()).varint(scans.lastWholeComplete()).varint(progress.startedAtMillis())
+                .varint(progress.entries()).varint(progress.queued()).bytes(progress.checkpoint().getBytes(ISO_8859_1));
+    }
+
+    private static SourceScans readScans(ByteReader in) {
+        List<SourceScans.Subtree> subtrees = new ArrayList<>();
+        for (long left = in.varint(); left > 0; left--) {
+            subtrees.add(new SourceScans.Subtree(in.varint(), new String(in.bytes(), ISO_8859_1), in.u8() != 0,
+                    in.u8() != 0));
+        }
+        return new SourceScans(in.varint(), in.varint(), subtrees,
+                new SourceScans.Progress(in.varint(), in.varint(), in.varint(), new String(in.bytes(), ISO_8859_1)));
     }
 
     private void writeHealth(ByteWriter out) {
@@ -129,7 +192,7 @@ public final class SourceRecord {
 
     public static SourceRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_HEALTH);
+        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_SCANS);
         SourceRecord row = new SourceRecord();
         row.address = new String(in.bytes(), UTF_8);
         row.events = new String(in.bytes(), UTF_8);
@@ -144,7 +207,8 @@ public final class SourceRecord {
         row.comparedAtMillis = in.varint();
         row.requests = new Source.Requests(in.varint(), in.varint(), in.varint());
         row.health = version >= WITH_HEALTH ? readHealth(in) : SourceHealth.UNKNOWN;
-        ValueHeader.end(in, version, WITH_HEALTH);
+        row.scans = version >= WITH_SCANS ? readScans(in) : null;
+        ValueHeader.end(in, version, WITH_SCANS);
         return row;
     }
 }

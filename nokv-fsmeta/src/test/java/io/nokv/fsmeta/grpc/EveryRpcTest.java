@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobOwnership;
@@ -39,6 +40,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.FileLock;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
@@ -77,6 +79,9 @@ import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.SubtreeAuthority;
@@ -375,15 +380,25 @@ class EveryRpcTest {
         all.add(scenario(Rpc.LIST_AUTHORITIES, call("authorities", MOUNT), List.of(authority),
                 c -> c.authorities(MOUNT)));
         Source source = new Source(ROOT, "s3://b/", "sqs", "f", true, 1, 2, "p", new Source.Requests(5, 4, 3),
-                new Source.Lease(6, 7, "memo"));
+                new Source.Lease(6, 7, "memo"))
+                .withScans(new SourceScans(2, 1, List.of(new SourceScans.Subtree(5, "a/é", true, false)),
+                        new SourceScans.Progress(1, 2, 3, "é")));
         for (SourceChange change : List.of(new SourceChange.Claim("s3://b/", "sqs", "f", 3_000),
-                new SourceChange.Report(6, -1, 2, 3, "p", "memo", true), new SourceChange.Request(true),
+                new SourceChange.Report(6, -1, 2, 3, "p", "memo", true, SourceHealth.UNKNOWN, source.scans().progress(),
+                        List.of(5L)),
+                new SourceChange.Request(true),
                 new SourceChange.Drop())) {
             all.add(scenario(Rpc.CHANGE_SOURCE, call("sources.change", MOUNT, ROOT, change), source,
                     c -> c.sources().change(MOUNT, ROOT, change)));
         }
         all.add(scenario(Rpc.LIST_SOURCES, call("sources.list", MOUNT, 9L), List.of(source),
                 c -> c.sources().list(MOUNT, 9)));
+        List<Sources.Identity> identities = List.of(new Sources.Identity(-7, 8));
+        Entry mapped = new Entry(ROOT, FileName.of("f"),
+                new Attributes(9, FileType.FILE, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, null));
+        all.add(scenario(Rpc.FIND_IDENTITIES, call("sources.find", MOUNT, ROOT, identities),
+                List.of(List.of(new Sources.Match("é/f", mapped, true))),
+                c -> c.sources().find(MOUNT, ROOT, identities)));
         all.add(scenario(Rpc.GET_MOUNT, call("mount", MOUNT), mount, c -> c.mount(MOUNT)));
         all.add(scenario(Rpc.LIST_MOUNTS, call("mounts"), List.of(mount, retired), NamespaceClient::mounts));
         Quota quota = new Quota(MOUNT, ROOT, 1, 2, 3, 4);

@@ -185,6 +185,7 @@ final class EntryParser {
             case ALLOCATED_BYTES -> entry.set(field.number(), integer(value, 0, SourceFacts.MAX_ALLOCATED_BYTES));
             case OWNER_NAME -> entry.ownerName = ownerName(value);
             case GROUP_NAME -> entry.groupName = ownerName(value);
+            case SOURCE_CTIME_NS -> entry.set(EntryField.SOURCE_CTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case SOURCE_BIRTH_NS -> entry.set(EntryField.SOURCE_BIRTH, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case RDEV, INODE, SOURCE_INODE -> entry.set(field.number(), integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case ATIME, MTIME, CTIME -> entry.set(field.number(), entry.get(field.number(), times.nanos(value)));

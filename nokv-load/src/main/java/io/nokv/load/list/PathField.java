@@ -49,6 +49,7 @@ public enum PathField {
     GROUP_NAME("groupname"),
     SOURCE_INODE("sourceinode"),
     SOURCE_BIRTH_NS("sourcebirthns"),
+    SOURCE_CTIME_NS("sourcectimens"),
     LAST("last"),
     IS_LATEST("islatest"),
     IS_DELETE_MARKER("isdeletemarker");

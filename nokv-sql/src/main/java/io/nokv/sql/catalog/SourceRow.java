@@ -7,9 +7,11 @@ import static io.nokv.sql.catalog.TableColumn.timestamp;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.type.Datum;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A row of the table of sources, as of {@code nowMillis}. */
@@ -42,7 +44,19 @@ public record SourceRow(Source source, String path, long nowMillis, Datum proble
                         .described("Whether the source updates access times", (_, s) -> maintainsAtime(health(s)))
                         .asSystem(),
                 TableColumn.of("problems", Column.Type.JSONB, 0, 0, false)
-                        .described("Array of the open problems", (_, s) -> ((SourceRow) s).problems()).asSystem());
+                        .described("Array of the open problems", (_, s) -> ((SourceRow) s).problems()).asSystem(),
+                timestamp("scan_started_at", "Time when the oldest running comparison started; NULL if none is running",
+                        (_, s) -> progress(s, SourceScans.Progress::startedAtMillis)).asNullable().asSystem(),
+                bigint("scanned_entries", "Number of entries that the running comparisons have read",
+                        (_, s) -> progress(s, SourceScans.Progress::entries)).asNullable().asSystem(),
+                bigint("queued_directories",
+                        "Number of directories that the running comparisons have found and not read yet",
+                        (_, s) -> progress(s, SourceScans.Progress::queued)).asNullable().asSystem());
+    }
+
+    private static @Nullable Long progress(Object row, ToLongFunction<SourceScans.Progress> field) {
+        SourceScans scans = of(row).scans();
+        return scans == null || scans.progress().startedAtMillis() == 0 ? null : field.applyAsLong(scans.progress());
     }
 
     private static SourceHealth health(Object row) {

@@ -295,6 +295,11 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setListSources, PipelineCall::getListSources, ReplyCase.SOURCES,
             PipelineReply.Builder::setSources, PipelineReply::getSources);
 
+    public static final Rpc<FindIdentitiesRequest, FindIdentitiesResponse> FIND_IDENTITIES = new Rpc<>(
+            FSMetadataGrpc.getFindIdentitiesMethod(), Kind.READ, 1, CallCase.FIND_IDENTITIES,
+            PipelineCall.Builder::setFindIdentities, PipelineCall::getFindIdentities, ReplyCase.IDENTITIES,
+            PipelineReply.Builder::setIdentities, PipelineReply::getIdentities);
+
     public static final Rpc<CreateIndexRequest, IndexInfo> CREATE_INDEX = new Rpc<>(
             FSMetadataGrpc.getCreateIndexMethod(), Kind.ADMIN, 1, CallCase.CREATE_INDEX,
             PipelineCall.Builder::setCreateIndex, PipelineCall::getCreateIndex, ReplyCase.INDEX,
@@ -528,7 +533,7 @@ public final class Rpc<Q, R> {
             BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
-            CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES,
+            CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES, FIND_IDENTITIES,
             SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT_SUBTREE, LIST_SNAPSHOTS, SET_SNAPSHOT_SCHEDULE, LIST_SNAPSHOT_SCHEDULES,
             NARROW_SNAPSHOT, CONFIGURE_SNAPSHOTS, ESTIMATE_SNAPSHOT_SPACE,
             CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,

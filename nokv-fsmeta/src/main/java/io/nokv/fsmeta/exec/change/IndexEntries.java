@@ -1,15 +1,20 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.record.IndexRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.MountRecord.Index;
 import io.nokv.fsmeta.record.MountRecord.IndexState;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.SourceRecord;
 import io.nokv.fsmeta.txn.Txn;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The maintenance of index entries when an extended attribute changes. */
+/** The maintenance of index entries when an extended attribute or an identity changes. */
 final class IndexEntries {
     private IndexEntries() {}
 
@@ -31,6 +36,21 @@ final class IndexEntries {
             if (after != null) {
                 txn.put(Keys.indexEntry(mount, index.id(), after, inode), IndexRecord.entry());
             }
+        }
+    }
+
+    /** Updates the identity map when the facts of an inode change. An inode that does not exist has none. */
+    static void factsChanged(MountChanges m, long inode, SourceFacts before, SourceFacts after) {
+        byte[] oldKey = SourceRecord.identityKey(m.mount, inode, before);
+        byte[] newKey = SourceRecord.identityKey(m.mount, inode, after);
+        if (Arrays.equals(oldKey, newKey)) {
+            return;
+        }
+        if (oldKey != null) {
+            m.txn.delete(oldKey);
+        }
+        if (newKey != null) {
+            m.txn.put(newKey, MarkerRecord.encode(RowKind.SOURCE));
         }
     }
 }

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.UnlinkedFile;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
@@ -118,6 +119,7 @@ public final class OpenFiles {
         m.txn.delete(Keys.dentry(m.mount, Inodes.ORPHANS, at.name()));
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
+        IndexEntries.factsChanged(m, inode, body.facts(), SourceFacts.NONE);
         ContentPrimitive.remove(m, inode, body);
         new Effects(m).entries(Inodes.ORPHANS, -1, false).discharge(Inodes.ORPHANS, body)
                 .owned(body, null).write();

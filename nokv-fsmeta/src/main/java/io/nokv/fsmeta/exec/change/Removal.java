@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.support.Limits;
@@ -42,6 +43,7 @@ final class Removal {
         }
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
+        IndexEntries.factsChanged(m, inode, body.facts(), SourceFacts.NONE);
         ContentPrimitive.remove(m, inode, body);
         effects.owned(body, null);
     }
@@ -112,6 +114,7 @@ final class Removal {
         m.txn.delete(Keys.directory(m.mount, inode));
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
+        IndexEntries.factsChanged(m, inode, body.facts(), SourceFacts.NONE);
         effects.discharge(dentry.parent(), body).owned(body, null);
         m.event(WatchEvent.Kind.REMOVED, inode, null, inode);
     }

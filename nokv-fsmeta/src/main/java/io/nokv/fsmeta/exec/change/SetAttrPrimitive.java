@@ -29,7 +29,7 @@ final class SetAttrPrimitive {
         return s.has(SetAttrOption.REFRESH) ? refresh(m, s) : update(m, s, before -> changed(m, s, before));
     }
 
-    /** Stores the atime and the facts. No index has them, so the row is written past the indexes. */
+    /** Stores the atime and the facts. No column index has them, so the row is written past those. */
     private static MutationResult refresh(MountChanges m, Mutation.SetAttr s) {
         m.changes.shared.runner.requireFormat(5, "refreshing access times");
         FoundInode found = m.reads.inode(s.inode());
@@ -58,9 +58,9 @@ final class SetAttrPrimitive {
     }
 
     private static InodeBody refreshed(MountChanges m, Mutation.SetAttr s, InodeBody b, long rowVersion) {
-        return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(),
-                s.facts() == null ? b.facts() : m.storable(s.facts()),
-                b.version(rowVersion));
+        SourceFacts facts = s.facts() == null ? b.facts() : m.storable(s.facts());
+        IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
+        return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(), facts, b.version(rowVersion));
     }
 
     /** Rewrites the attributes of the inode of {@code s} by {@code change}, and updates usage and watches. */
@@ -167,6 +167,7 @@ final class SetAttrPrimitive {
                 ? m.storable(s.facts())
                 : b.facts().after(size != b.size(), s.uid() != null && s.uid() != b.uid(),
                         s.gid() != null && s.gid() != b.gid());
+        IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
         boolean directory = b.isDirectory();
         long mtime = directory ? 0 : time(m, s.has(SetAttrOption.MTIME_NOW), s.mtimeNs(), b.mtimeNs());
         long ctime = directory

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.port.Clock;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
@@ -24,6 +26,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** The rows of the directories that follow a source. Thread-safe. */
@@ -42,6 +45,19 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         });
     }
 
+    @Override
+    public List<List<Sources.Match>> find(String mount, long directory, List<Sources.Identity> identities) {
+        if (identities.size() > Namespace.MAX_PAGE) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a search can have at most " + Namespace.MAX_PAGE + " identities, not " + identities.size());
+        }
+        return reading.pass(() -> {
+            NamespaceReads reads = mounts.reads(runner.latest(), mount);
+            requireInTree(reads, directory);
+            return new IdentitySearch(reads, directory).find(identities);
+        });
+    }
+
     /** Returns all rows by directory, including those of removed directories. */
     public static Map<Long, SourceRecord> rows(NamespaceReads reads) {
         Map<Long, SourceRecord> rows = new TreeMap<>();
@@ -49,6 +65,13 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                 (key, value) -> rows.put(((RowKey.SourceRow) RowKey.parse(key)).number(),
                         NamespaceReads.decoded(key, value, SourceRecord::decode)));
         return rows;
+    }
+
+    private static void requireInTree(NamespaceReads reads, long directory) {
+        if (directory <= 0 || !isInTree(reads, directory)) {
+            throw new NamespaceException(Reason.NOT_FOUND,
+                    "directory " + directory + " does not exist in mount " + reads.mountName);
+        }
     }
 
     private static boolean isInTree(NamespaceReads reads, long directory) {
@@ -62,17 +85,18 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                 runner.requireFormat(4, "following a source");
             }
             boolean storesHealth = change instanceof SourceChange.Report && runner.pendingUpgrade(5) == null;
-            return attempts.runContended(txn -> change(txn, mounts.reads(txn, mount), directory, change, storesHealth))
+            boolean storesScans = runner.pendingUpgrade(6) == null;
+            return attempts
+                    .runContended(
+                            txn -> change(txn, mounts.reads(txn, mount), directory, change, storesHealth, storesScans))
                     .value();
         });
     }
 
-    private Source change(Txn txn, NamespaceReads reads, long given, SourceChange change, boolean storesHealth) {
+    private Source change(Txn txn, NamespaceReads reads, long given, SourceChange change, boolean storesHealth,
+            boolean storesScans) {
         mounts.admit(txn, reads.mount, reads.mountName);
-        if (given <= 0 || !isInTree(reads, given)) {
-            throw new NamespaceException(Reason.NOT_FOUND,
-                    "directory " + given + " does not exist in mount " + reads.mountName);
-        }
+        requireInTree(reads, given);
         long directory = change instanceof SourceChange.Request
                 ? reads.ancestors().nearestOrRoot(given, at -> txn.get(SourceRecord.key(reads.mount, at)) != null)
                 : given;
@@ -86,6 +110,9 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                 ? new SourceRecord()
                 : NamespaceReads.decoded(key, stored, SourceRecord::decode);
         long now = clock.wallMillis();
+        if (storesScans && row.scans == null) {
+            row.scans = SourceScans.of(row.requests);
+        }
         boolean holdsLease = false;
         switch (change) {
             case SourceChange.Claim claim -> {
@@ -102,6 +129,11 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
             }
             case SourceChange.Request request -> {
                 long number = row.requests.last() + 1;
+                if (row.scans != null) {
+                    String path = SourceHealth.relativePath(reads.pathOf(directory), reads.pathOf(given));
+                    row.scans = ScanQueue.request(row.scans, number, new String(NameEscapes.unescape(path), ISO_8859_1),
+                            request.isComplete());
+                }
                 row.requests = new Source.Requests(number, request.isComplete() ? number : row.requests.lastComplete(),
                         row.requests.served());
             }
@@ -116,7 +148,9 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
             txn.put(key, updated);
         }
         Source source = row.source(directory, now);
-        return holdsLease ? source.withLease(new Source.Lease(row.token, row.reports, row.memo)) : source;
+        return holdsLease
+                ? source.withLease(new Source.Lease(row.token, row.reports, row.memo)).withScans(row.scans)
+                : source;
     }
 
     private static void validate(SourceChange.Claim claim) {
@@ -221,6 +255,9 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         row.reportedAtMillis = now;
         row.problem = "";
         row.health = row.health.with(List.of(), SourceHealth.Answers.NONE);
+        if (row.scans != null) {
+            row.scans = ScanQueue.report(row.scans, row.requests.served(), List.of(), row.scans.progress());
+        }
         return true;
     }
 
@@ -236,13 +273,18 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         SourceHealth.Answers answers = new SourceHealth.Answers(Math.clamp(health.answers().applied(), 0, last),
                 Math.clamp(health.answers().compared(), 0, last), Math.clamp(health.answers().failed(), 0, last));
         long served = Math.clamp(report.served(), row.requests.served(), row.requests.last());
-        if (now >= row.reportedAtMillis && now - row.reportedAtMillis < RENEW_MILLIS && !report.releases()
+        SourceScans scans = row.scans == null
+                ? null
+                : ScanQueue.report(row.scans, served, report.answered(), report.progress());
+        if (Objects.equals(scans, row.scans) && now >= row.reportedAtMillis && now - row.reportedAtMillis < RENEW_MILLIS
+                && !report.releases()
                 && report.comparedMillis() < 0 && served == row.requests.served()
                 && report.problem().equals(row.problem) && report.memo().equals(row.memo)
                 && answers.equals(row.health.answers()) && health.problems().equals(row.health.problems())) {
             return;
         }
         row.reports++;
+        row.scans = scans;
         row.reportedAtMillis = now;
         row.leaseMillis = report.releases() ? 0 : row.leaseMillis;
         row.caughtUpAtMillis = report.lagMillis() < 0 ? row.caughtUpAtMillis : Math.max(0, now - report.lagMillis());

@@ -347,6 +347,7 @@ class ReasonsTest {
             }
             note("ListSources", () -> namespace.sources().list(mount, 0));
             for (long inode : inodes) {
+                note("FindIdentities", () -> namespace.sources().find(mount, inode, List.of()));
                 for (SourceChange change : List.of(new SourceChange.Claim("a", "none", "f", 3_000),
                         new SourceChange.Claim("b", "none", "f", 3_000),
                         new SourceChange.Report(1, 0, 0, 0, "", "", false))) {
