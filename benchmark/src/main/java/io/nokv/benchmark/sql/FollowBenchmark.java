@@ -49,6 +49,9 @@ public final class FollowBenchmark implements Callable<Integer> {
     @Option(names = "--dir", defaultValue = "benchmark/target/follow", description = "Where the tree and the database live; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("");
 
+    @Option(names = "--links", description = "Gives each file a second name in another directory, and measures only the first comparison, its totals and its memory.")
+    private boolean links;
+
     private final Random random = new Random(1);
     private Path tree = Path.of("");
     private int serial;
@@ -65,6 +68,12 @@ public final class FollowBenchmark implements Callable<Integer> {
                     Files.createDirectories(tree.resolve(directoryOf(file)));
                 }
                 Files.createFile(tree.resolve(directoryOf(file) + "/part-" + file));
+                if (links) {
+                    Path copy = tree.resolve("copy/" + directoryOf(file));
+                    Files.createLink(
+                            (file % FAN_OUT == 0 ? Files.createDirectories(copy) : copy).resolve("part-" + file),
+                            tree.resolve(directoryOf(file) + "/part-" + file));
+                }
             }
             // The launcher's options for an import, without a limit on the heap.
             NokvProgram importer = NokvProgram.importer();
@@ -75,6 +84,9 @@ public final class FollowBenchmark implements Callable<Integer> {
                 awaitComparison(sql, follower);
                 System.out.printf(Locale.ROOT, "The first comparison of %,d files took %.1f s.%n%n", files,
                         (System.nanoTime() - start) / 1e9);
+                if (links) {
+                    return reportLinks(sql, follower);
+                }
                 System.out.println("| follower | timed changes | p50 | p99 | maximum |\n|---|---|---|---|---|");
                 measure("events only", sql);
                 overflow(follower);
@@ -92,6 +104,18 @@ public final class FollowBenchmark implements Callable<Integer> {
                     (System.nanoTime() - start) / 1e9);
         }
         return 0;
+    }
+
+    private int reportLinks(Connection sql, Process follower) throws SQLException, IOException {
+        try (Statement statement = sql.createStatement();
+                ResultSet row = statement
+                        .executeQuery("SELECT count(*), sum(link_count) FROM inodes WHERE type = 'FILE'")) {
+            row.next();
+            System.out.printf(Locale.ROOT,
+                    "The index has %,d files with %,d names. The follower's peak memory was %d MiB.%n", row.getLong(1),
+                    row.getLong(2), peakMebibytes(follower));
+            return row.getLong(1) == files && row.getLong(2) == 2L * files ? 0 : 1;
+        }
     }
 
     private static String directoryOf(int file) {

@@ -230,10 +230,11 @@ public final class BucketMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public void startComparison(boolean followsLoss) {
+    public long startComparison(Scan scan, boolean followsLoss, long notBefore) {
         isComparing = true;
         listedUpTo = "";
         repaired = 0;
+        return scan.start();
     }
 
     @Override
@@ -341,7 +342,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     }
 
     @Override
-    public boolean isComparing() {
+    public boolean isComparing(String root) {
         return isComparing;
     }
 

@@ -7,11 +7,14 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashMap;
@@ -23,32 +26,23 @@ import org.jspecify.annotations.Nullable;
 final class DirectorySource implements TreeSource {
     private static final byte[] SELF = {'.'};
 
-    /** The first name of a hard-linked file, and the number of its names that may still come. */
-    private static final class FirstName {
-        private final byte[] path;
-        private long remaining;
-
-        FirstName(byte[] path, long remaining) {
-            this.path = path;
-            this.remaining = remaining;
-        }
-    }
-
     private final ImportOptions options;
     private final Tally tally;
     private final Posix posix;
     private final LocalEntries entries;
     private final MissingMounts mounts;
-    private final Map<ImportOptions.FileId, FirstName> firstNames = new HashMap<>();
+    private final FirstNames firstNames;
+    private final Map<String, SourceFacts.ScanState> skippedStates = new HashMap<>();
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
-    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix) {
+    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix, FirstNames firstNames) {
+        this.firstNames = firstNames;
         this.options = options;
         this.tally = tally;
         this.posix = posix;
         this.entries = new LocalEntries(options, (_, cause) -> tally.failed(cause));
-        this.mounts = new MissingMounts(namespace, entries, posix);
+        this.mounts = new MissingMounts(namespace, entries, entry -> MissingMounts.isEmpty(posix, entries, entry));
     }
 
     /**
@@ -56,7 +50,7 @@ final class DirectorySource implements TreeSource {
      *
      * @throws PosixException if the top directory cannot be read
      */
-    void read(TreeWriter writer, ScanThreads threads) {
+    void read(TreeWriter writer, ScanThreads threads, TreeEdits edits) {
         byte[] path = new byte[0];
         FileStatus status;
         PathEntry entry;
@@ -77,7 +71,12 @@ final class DirectorySource implements TreeSource {
                     case TreeScan.Found found -> write(found, writer);
                     case TreeScan.Skipped skipped -> skip(skipped, writer);
                 }
+                if (skippedStates.size() >= options.stepsPerTransaction()) {
+                    edits.setScanStates(skippedStates);
+                    skippedStates.clear();
+                }
             }
+            edits.setScanStates(skippedStates);
         }
     }
 
@@ -88,6 +87,8 @@ final class DirectorySource implements TreeSource {
             tally.note(skipped.failure());
         }
         writer.skip(skipped.path());
+        skippedStates.put(BytePaths.of(skipped.path()),
+                skipped.failure() == null ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.UNREAD);
     }
 
     private void write(TreeScan.Found found, TreeWriter writer) {
@@ -97,15 +98,17 @@ final class DirectorySource implements TreeSource {
         }
         if (entry.isDirectory()) {
             entry.isPartial = !found.isEntered();
-            entry.scanState = found.isEntered()
-                    ? SourceFacts.ScanState.READ
-                    : found.failure() == null ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.UNREAD;
+            if (!found.isEntered()) {
+                entry.scanState = found.failure() == null
+                        ? SourceFacts.ScanState.EXCLUDED
+                        : SourceFacts.ScanState.UNREAD;
+            }
             tally.at(entries.localPath(entry.path));
         } else if (found.status().linkCount() > 1) {
-            entry.linkTo = firstName(entry.path, found.status());
+            entry.linkTo = firstNames.add(entry.path, found.status());
         }
         if (!entry.isDirectory() && entry.linkTo == null && tally.overflows(found.status().size())) {
-            firstNames.remove(ImportOptions.FileId.of(found.status()));
+            firstNames.remove(found.status());
             tally.failed("skipped " + entries.shown(entry.path) + ", because its " + found.status().size()
                     + " bytes would overflow the total size of the mount; leave it out with --exclude-pattern");
             writer.skip(entry.path);
@@ -113,20 +116,6 @@ final class DirectorySource implements TreeSource {
         }
         tally.entry(found.status(), entry.linkTo != null);
         writer.accept(entry);
-    }
-
-    /** Returns the path of an earlier name of the same file, or null if this name is the first. */
-    private byte @Nullable [] firstName(byte[] path, FileStatus status) {
-        ImportOptions.FileId file = ImportOptions.FileId.of(status);
-        FirstName first = firstNames.get(file);
-        if (first == null) {
-            firstNames.put(file, new FirstName(path, status.linkCount() - 1));
-            return null;
-        }
-        if (--first.remaining == 0) {
-            firstNames.remove(file);
-        }
-        return first.path;
     }
 
     /** The only possible conflict is a stored directory, because a stored file is always replaced. */

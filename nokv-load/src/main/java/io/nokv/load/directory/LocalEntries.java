@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.OwnerNames;
@@ -20,6 +21,7 @@ import io.nokv.load.tree.TreePaths;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Turns the files of a local tree into entries.
@@ -28,13 +30,14 @@ import java.util.function.BiConsumer;
  */
 record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) {
     private static final String UNESCAPED = "/-._~";
+    private static final XattrName CEPH_RECURSIVE_BYTES = XattrName.of("ceph.dir.rbytes");
 
     PathEntry entry(byte[] path, FileStatus status, Posix.Directory directory, byte[] name, long parentDevice) {
         PathEntry entry = new PathEntry();
         entry.path = path;
         entry.type = status.type();
         entry.target = status.type() == FileType.SYMLINK ? directory.readLink(name) : null;
-        entry.set(EntryField.SIZE, status.size());
+        entry.set(EntryField.SIZE, ownSize(status, wanted -> directory.findXattr(name, wanted) != null));
         entry.set(EntryField.MODE, status.mode());
         entry.set(EntryField.UID, Integer.toUnsignedLong(status.uid()));
         entry.set(EntryField.GID, Integer.toUnsignedLong(status.gid()));
@@ -65,6 +68,17 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
             setLocation(entry);
         }
         return entry;
+    }
+
+    /** Returns the size to store. CephFS reports the sum of all files below a directory as its size, which totals would count again at each level. */
+    static long ownSize(FileStatus status, Predicate<XattrName> hasXattr) {
+        try {
+            return status.type() == FileType.DIRECTORY && status.size() > status.allocatedBytes()
+                    && hasXattr.test(CEPH_RECURSIVE_BYTES) ? 0 : status.size();
+        } catch (PosixException _) {
+            // The listing of the directory reports the failure.
+            return status.size();
+        }
     }
 
     /** If the extended attributes cannot be read or stored, the failure is reported and the stored attributes are kept. */

@@ -1,11 +1,16 @@
 package io.nokv.load.directory;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Identifiers;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.directory.PathReader.Found;
@@ -14,6 +19,10 @@ import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.follow.Problems;
 import io.nokv.load.input.InputException;
+import io.nokv.load.labels.DisplacedEntries;
+import io.nokv.load.labels.FileIdentity;
+import io.nokv.load.labels.IdentityMap;
+import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
@@ -34,13 +43,17 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +65,8 @@ public final class LocalMirror implements Mirror, TreeSource {
     private static final int PATHS_PER_STEP = 5_000;
     /** More new directories than this are left to a comparison. */
     private static final int MAX_PENDING_DIRECTORIES = 100_000;
-    private static final int ENOSPC = 28;
+    /** The host of a checkpoint while the recorded mounts may come from several hosts. */
+    private static final String SEVERAL_HOSTS = "/";
     private static final long CHECK_MILLIS = 1_000;
     private static final String UNWATCHED = "unwatched";
     private static final String UNREFRESHED = "unrefreshed";
@@ -64,19 +78,20 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     /**
+     * The machine on which the source is read.
+     *
+     * @param opener opens the calls for one thread
+     * @param hangMillis the duration from which a call counts as hung
+     */
+    public record Host(String name, Supplier<Posix> opener, long hangMillis) {}
+
+    /**
      * A path that was absent at the time {@code seen}.
      *
-     * @param since the time of the hint that led to it, or {@link Hints#NEVER} if the comparison found it
+     * @param since the time of the hint that led to it, or {@link Hints#NEVER} if only a comparison found it
+     * @param finder that comparison
      */
-    private record Absence(long seen, long since) {}
-
-    /** A directory that arrived at the time {@code since}. Its sweep had ended at the time {@code swept}, which is {@link Hints#NEVER} until then. */
-    private record Arrival(long since, long swept) {}
-
-    /** The names of a directory, or null if it cannot be listed or is too large. */
-    private record Listing(@Nullable List<byte[]> names, boolean isTooLarge) {}
-
-    private static final Absence UNEXPLAINED = new Absence(0, Hints.NEVER);
+    private record Absence(long seen, long since, @Nullable Comparison finder) {}
 
     private final ImportOptions source;
     private final Context context;
@@ -84,25 +99,35 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final Problems problems;
     private final LoadOptions options;
     private final LoadCounters counters = new LoadCounters();
-    private final Posix posix;
-    private final ScanThreads threads;
+    private final SourceCalls calls;
+    private final DirectoryLister lister;
+    private final String host;
+    private final Checkpoint inherited;
+    private final MissingMounts missingMounts;
     private final LocalEntries entries;
     private final MountPoints mounts;
     /** The directories without their file systems that the current write has met. */
     private final Set<String> unmounted = new HashSet<>();
+    private final Failures failures = new Failures();
     private final MountTable mountTable = new MountTable();
     private final PathReader reader;
     private final TreeEdits edits;
-    private final SharedNames links;
+    private final IdentityMap identities;
+    private final DirectoryMoves moves;
     private final Renames renames;
     private final RecentMoves recent;
     private final Set<MovedLabels> unsettled = ConcurrentHashMap.newKeySet();
     private final @Nullable WatchTree watches;
     /** The new and the moved directories, which may have got entries before they were watched. */
     private final Sweep arrivals;
-    /** The tops of the recent arrivals. */
-    private final Map<String, Arrival> arrived = new HashMap<>();
-    private final Sweep comparison;
+    /** The time at which all arrivals were listed, or {@link Hints#NEVER} until then. */
+    private long arrivingAt;
+    /** Whether an entry whose event is being applied may have moved into an arrival. */
+    private volatile boolean hasArrivals;
+    /** The running comparisons by their roots. */
+    private final Map<String, Comparison> comparisons = new ConcurrentSkipListMap<>();
+    /** The last finished comparison of the whole source. */
+    private @Nullable Comparison finished;
     private final Map<String, Absence> absences = new LinkedHashMap<>();
 
     /** The absent paths that keep their labels, because the database has rejected their new names. The empty path stands for those of a comparison. */
@@ -111,40 +136,33 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final Set<String> released = new HashSet<>();
     private long releasedAt;
 
-    /** Not null during a comparison. */
-    private volatile @Nullable MovedLabels labels;
+    /** The comparison that makes the current write, and the entries of that write. */
+    private volatile @Nullable Comparison writer;
+    private volatile List<Found> writing = List.of();
     /** The time of the hint that has led to the current write, or {@link Hints#NEVER} for a write of the comparison. */
     private volatile long writeCause;
     private volatile boolean lacksAccessTimes;
     private volatile boolean isShared;
-    private boolean followsLoss;
-    /** Whether a write has exceeded a limit since the start of the last comparison. */
-    private boolean lacksEntries;
-    /** The time at which the comparison had listed everything, or {@link Hints#NEVER}. */
-    private long listed;
-    private final EventBarrier afterListing = new EventBarrier();
+    /** Whether another host has recorded the mounts, and no comparison has found them all on this one yet. */
+    private boolean isOtherHost;
     private long polled;
+    /** No hint that is being applied is older. */
+    private volatile long oldestHint = Hints.now();
     private volatile boolean isSparse = true;
-    /** Whether a read has failed since the start of the last comparison. */
-    private volatile boolean hasFailed;
+
     /** Whether the limit of watches was reached since the start of the last comparison, and since the start of the one before. */
     private volatile boolean lacksWatches;
     private boolean lackedWatches;
     /** The top directory at the last check, and the time of that check. */
     private @Nullable FileId top;
     private long checked;
-    private long comparisonStart;
-    private long repaired;
 
-    public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch) {
-        this(source, watching, context, scratch, Posix::open);
-    }
-
-    /** Creates a mirror whose threads each read the source through a result of {@code opener}. */
-    public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch,
-            Supplier<Posix> opener) {
+    public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch, Host host) {
         LoadOptions given = context.options();
-        this.posix = opener.get();
+        SourceScans scans = context.scans();
+        this.host = host.name();
+        this.inherited = Checkpoint.decode(scans == null ? "" : scans.progress().checkpoint());
+        this.isOtherHost = !inherited.host().isEmpty() && !inherited.host().equals(host.name());
         this.source = source;
         this.context = context;
         this.scratch = scratch;
@@ -152,20 +170,64 @@ public final class LocalMirror implements Mirror, TreeSource {
         // No directory is pruned, but an entry replaces one of another type.
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
-        this.threads = new ScanThreads(source.scanThreads(), opener);
+        this.calls = new SourceCalls(entries, mountTable, host.opener(), host.hangMillis());
+        this.missingMounts = new MissingMounts(context.namespace(), entries,
+                entry -> calls.call(call -> MissingMounts.isEmpty(call.at(BytePaths.of(entry.path)), entries, entry)));
         this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
-        this.reader = new PathReader(source, entries, posix, threads, mounts, this::unreadable);
+        this.reader = new PathReader(source, entries, calls, mounts, failures);
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
-        this.links = new SharedNames(edits, this::status);
+        this.identities = new IdentityMap(edits, scans == null ? null : context.namespace().sources(), scratch);
         this.renames = new Renames(edits, entries, this::status, watching == Watching.NONE);
-        this.recent = new RecentMoves(edits, scratch, unsettled);
-        this.arrivals = new Sweep(edits, this::names);
-        this.comparison = new Sweep(edits, this::names);
+        this.moves = new DirectoryMoves(identities, reader, edits, entries, this::hasStableInodes,
+                found -> renames.apply(found, problems, this::setAside));
+        this.recent = new RecentMoves(
+                () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities));
+        this.arrivals = newSweep();
         this.watches = watching == Watching.NONE ? null : new WatchTree(context.hints());
+        this.lister = new DirectoryLister(calls, entries, watches, failures, () -> {
+            lacksWatches = true;
+            problems.setCondition(UNWATCHED, "", "only comparisons find the changes in some directories, because the"
+                    + " limit of watches is reached; raise fs.inotify.max_user_watches", false);
+        });
+    }
+
+    private Sweep newSweep() {
+        return new Sweep(edits, this::names, 2 * options.batch());
+    }
+
+    /** Returns a version of the database from about a time of {@link Hints#now}. */
+    private long versionAt(long time) {
+        return context.namespace().readVersion()
+                - (TimeUnit.NANOSECONDS.toMillis(Hints.now() - time) << Identifiers.VERSION_LOGICAL_BITS);
+    }
+
+    private final class Failures implements PathReader.Failures {
+        @Override
+        public void unreadable(String path, PosixException cause) {
+            String tree = Objects.requireNonNullElse(calls.hungTree(path), path);
+            boolean isMountPoint = !tree.isEmpty() && mountTable.mountPointOf(tree).equals(tree);
+            if (isMountPoint && source.oneFileSystem()) {
+                problems.skipped(BytePaths.shown(tree), String.valueOf(cause.getMessage()));
+                return;
+            }
+            comparisons.values().stream().filter(_ -> !cause.isDenied()).forEach(each -> each.isPartial = true);
+            LocalMirror.this.unreadable(tree, String.valueOf(cause.getMessage()), cause.isDenied());
+        }
+
+        @Override
+        public void unmounted(String path) {
+            comparisons.values().forEach(each -> each.lacksMounts = true);
+            LocalMirror.this.unreadable(path, MissingMounts.message(entries.shown(BytePaths.bytes(path))), false);
+        }
     }
 
     private void unreadable(String path, String cause, boolean isDenied) {
-        hasFailed = true;
+        for (Comparison each : comparisons.values()) {
+            each.hasFailed = true;
+            if (!isDenied && BytePaths.isWithin(path, each.scan.root())) {
+                each.unfinished.add(path);
+            }
+        }
         if (isDenied) {
             problems.skipped(BytePaths.shown(path), cause);
         } else {
@@ -175,7 +237,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     private @Nullable FileStatus status(String path) {
         try {
-            return posix.status(entries.localPath(BytePaths.bytes(path)), path.isEmpty());
+            return calls.call(call -> call.at(path).status(entries.localPath(BytePaths.bytes(path)), path.isEmpty()));
         } catch (PosixException _) {
             return null;
         }
@@ -184,14 +246,10 @@ public final class LocalMirror implements Mirror, TreeSource {
     @Override
     public void poll() {
         // An entry that went into an arrival left before that was swept, so its hint was taken by the last poll at the latest.
-        long needed = Math.min(polled, pendingSince());
-        arrived.values().removeIf(arrival -> arrival.swept < needed);
-        recent.expire(needed);
-        links.expire(needed);
+        oldestHint = Math.min(polled == 0 ? oldestHint : polled, pendingSince());
         polled = Hints.now();
-        arrived.replaceAll((_, arrival) -> arrival.swept == Hints.NEVER && arrival.since < arrivals.since()
-                ? new Arrival(arrival.since, polled)
-                : arrival);
+        arrivingAt = arrivingAt == Hints.NEVER && arrivals.since() == Hints.NEVER ? polled : arrivingAt;
+        hasArrivals = arrivingAt >= oldestHint;
         if (watches != null) {
             watches.poll();
         }
@@ -207,19 +265,21 @@ public final class LocalMirror implements Mirror, TreeSource {
     @Override
     public void checkSource() {
         long start = Hints.now();
-        try (Posix.Directory directory = posix.openDirectory(source.source(), true)) {
-            FileId current = FileId.of(directory.status());
-            if (top != null && !current.equals(top)) {
-                context.hints().lose();
+        Map.Entry<FileId, String> current = calls.call(call -> {
+            try (Posix.Directory directory = call.open("")) {
+                return Map.entry(FileId.of(directory.status()), BytePaths.of(directory.realPath()));
             }
-            Set<String> changed = mountTable.changes(BytePaths.of(directory.realPath()));
-            // The first comparison covers the mounts that exist at the start.
-            if (top != null) {
-                changed.forEach(path -> context.hints().add(path, true, checked));
-            }
-            top = current;
-            checked = start;
+        });
+        if (top != null && !current.getKey().equals(top)) {
+            context.hints().lose();
         }
+        Set<String> changed = mountTable.changes(current.getValue());
+        // The first comparison covers the mounts that exist at the start.
+        if (top != null) {
+            changed.forEach(path -> context.hints().add(path, true, checked));
+        }
+        top = current.getKey();
+        checked = start;
     }
 
     @Override
@@ -251,6 +311,7 @@ public final class LocalMirror implements Mirror, TreeSource {
     @Override
     public void apply(Hints.Batch batch) {
         writeCause = batch.since();
+        writer = null;
         renames.apply(batch.moves(), problems, this::setAside);
         batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(PATHS_PER_STEP)).forEach(paths -> {
             State state = reader.read(paths);
@@ -258,51 +319,122 @@ public final class LocalMirror implements Mirror, TreeSource {
             Map<String, Entry> stored = edits
                     .find(directories.stream().filter(path -> !batch.paths().getOrDefault(path, true)).toList());
             for (String path : directories) {
-                if (arrived.size() >= MAX_PENDING_DIRECTORIES) {
-                    context.hints().lose();
-                } else if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true)
-                        || edits.directory(stored, path) == 0) {
-                    arrivals.add(path, batch.since());
-                    arrived.put(path, new Arrival(batch.since(), Hints.NEVER));
+                Entry old = stored.get(path);
+                if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true)
+                        || edits.directory(stored, path) == 0
+                        || (old != null && old.attributes().facts().scanState() != SourceFacts.ScanState.READ)) {
+                    addArrival(path, batch.since());
                 }
             }
-            recent.addHinted(state.found());
-            write(state, batch.since());
+            write(state, batch.since(), null, true);
         });
     }
 
-    /** Writes the found entries, and notes the absent ones for a second look. */
-    private void write(State state, long since) {
-        writeCause = since;
-        unmounted.clear();
-        links.startBatch();
-        for (Found found : state.found()) {
-            PathEntry entry = found.entry();
-            if (entry.hasAllXattrs) {
-                entry.hasAllXattrs = false;
-                entry.listsXattrs = true;
-                entry.xattrs = ImportedXattrs.withList(entry.xattrs);
-            }
-            if (!entry.isDirectory() && found.status().linkCount() > 1) {
-                String first = links.firstName(found.path(), found.status(),
-                        path -> context.hints().add(path, false, Math.min(since, Hints.now())));
-                entry.linkTo = first == null ? null : BytePaths.bytes(first);
-            }
-        }
-        if (links.endBatch(since != Hints.NEVER)) {
+    private void addArrival(String path, long since) {
+        if (arrivals.queued() >= MAX_PENDING_DIRECTORIES) {
             context.hints().lose();
+        } else {
+            arrivals.add(path, since);
+            arrivingAt = Hints.NEVER;
+            hasArrivals = true;
         }
-        lacksEntries |= !new FoundWrites(state, edits, problems,
-                () -> new TreeWriter(context.namespace(), context.target(), options, this, counters)).run();
+    }
+
+    /**
+     * Writes the found entries, and notes the absent ones for a second read.
+     *
+     * @param since the time of the hint that has led to the write, or {@link Hints#NEVER} for a write of {@code comparison}
+     * @param hasFewNames see {@link #isSparse}
+     */
+    private void write(State state, long since, @Nullable Comparison comparison, boolean hasFewNames) {
+        writeCause = since;
+        writer = comparison;
+        writing = state.found();
+        unmounted.clear();
+        Consumer<String> rescan = comparison != null
+                ? comparison::add
+                : path -> context.hints().add(path, true, Math.min(since, Hints.now()));
+        boolean isSubtree = comparison != null && !comparison.scan.root().isEmpty();
+        Map<String, Entry> stored = moves.apply(state, state.found().stream()
+                .filter(found -> isSubtree || found.entry().isDirectory() || LinkedNames.isLinked(found))
+                .map(Found::path).toList(), rescan);
+        Set<String> related = new LinkedNames(identities, reader).join(state, stored);
+        if (isSubtree) {
+            // A new file may have come from outside the subtree, where its labels are.
+            identities.find(
+                    state.found().stream()
+                            .filter(found -> !found.entry().isDirectory() && (!stored.containsKey(found.path())
+                                    || found.entry().hasOtherIdentityThan(stored.get(found.path()).attributes())))
+                            .map(found -> IdentityMap.identityOf(found.status())).toList(),
+                    (_, match) -> related.add(match.path()));
+        }
+        state.found().forEach(found -> prepare(found, state));
+        isSparse = hasFewNames;
+        try {
+            if (new FoundWrites(state, edits, problems,
+                    () -> new TreeWriter(context.namespace(), context.target(), options, this, counters)).run()) {
+                if (unmounted.isEmpty()) {
+                    related.forEach(rescan);
+                }
+            } else {
+                for (Comparison each : comparisons.values()) {
+                    each.lacksEntries = true;
+                    problems.setAside().keySet().stream().filter(path -> BytePaths.isWithin(path, each.scan.root()))
+                            .forEach(each.unfinished::add);
+                }
+            }
+        } finally {
+            isSparse = true;
+        }
+        if (isOtherHost) {
+            keepAbsentMounts(state);
+        }
         for (String point : unmounted) {
-            state.absent().removeIf(path -> path.startsWith(point + "/"));
-            state.directories().keySet().removeIf(path -> path.equals(point) || path.startsWith(point + "/"));
+            state.unscanned().put(point, SourceFacts.ScanState.UNREAD);
+            state.absent().removeIf(path -> BytePaths.isWithin(path, point));
+            state.directories().keySet().removeIf(path -> BytePaths.isWithin(path, point));
         }
+        edits.setScanStates(state.unscanned());
         state.absent().forEach(problems::forget);
         state.absent().removeIf(path -> since != Hints.NEVER && (kept.contains(path) || released.contains(path)));
-        Absence absence = new Absence(Hints.now(), since);
+        Absence absence = new Absence(Hints.now(), since, comparison);
         state.absent().forEach(path -> absences.merge(path, absence,
-                (old, _) -> new Absence(old.seen, Math.min(old.since, since))));
+                (old, _) -> new Absence(old.seen, Math.min(old.since, since),
+                        isSubtree || old.finder == null ? comparison : old.finder)));
+    }
+
+    private void prepare(Found found, State state) {
+        PathEntry entry = found.entry();
+        identities.add(entry);
+        if (entry.isDirectory() && state.unscanned().containsKey(found.path())) {
+            entry.scanState = state.unscanned().remove(found.path());
+        }
+        if (entry.hasAllXattrs) {
+            entry.hasAllXattrs = false;
+            entry.listsXattrs = true;
+            entry.xattrs = ImportedXattrs.withList(entry.xattrs);
+        }
+    }
+
+    /** A host that lacks a mount may also lack its mount point, and the directories above that. */
+    private void keepAbsentMounts(State state) {
+        storedOf(state, state.absent()).forEach((path, stored) -> {
+            BiConsumer<String, Entry> check = (point, entry) -> {
+                if (entry.attributes().facts().isMountPoint() && !mounts.wasSeenHere(point)
+                        && !source.forgottenMounts().contains(point)
+                        && !edits.isEmpty(entry.inode())) {
+                    failures.unmounted(point);
+                    unmounted.add(path);
+                }
+            };
+            check.accept(path, stored);
+            if (stored.attributes().isDirectory()) {
+                edits.scanDirectories(path, (point, entry) -> {
+                    check.accept(point, entry);
+                    return !unmounted.contains(path);
+                });
+            }
+        });
     }
 
     /** Deletes the paths that are absent again. Returns false if none is due. */
@@ -316,30 +448,43 @@ public final class LocalMirror implements Mirror, TreeSource {
         State state = reader.read(due);
         long since = Hints.NEVER;
         Map<String, Entry> gone = new HashMap<>();
-        Map<String, Entry> unexplained = new HashMap<>();
+        Map<Comparison, Map<String, Entry>> unexplained = new HashMap<>();
         Map<String, Entry> stored = storedOf(state, due);
+        Comparison whole = comparisons.get("");
+        Comparison anyFinder = null;
         for (String path : due) {
-            long cause = absences.getOrDefault(path, UNEXPLAINED).since;
-            since = Math.min(since, cause);
-            if (stored.containsKey(path)) {
+            Absence absence = requireNonNull(absences.get(path));
+            since = Math.min(since, absence.since);
+            Comparison finder = absence.since == Hints.NEVER && isOpen(absence.finder) ? absence.finder : null;
+            anyFinder = finder == null ? anyFinder : finder;
+            Entry entry = stored.get(path);
+            if (entry != null) {
                 // If the rename of a directory was lost, later events still have its old path.
-                boolean mayHaveMoved = labels != null && followsLoss
-                        && absences.getOrDefault(path, UNEXPLAINED).seen <= listed
-                        && stored.get(path).attributes().isDirectory();
-                (cause == Hints.NEVER || mayHaveMoved ? unexplained : gone).put(path, stored.get(path));
+                if (finder == null && whole != null && isOpen(whole) && whole.followsLoss
+                        && absence.seen <= whole.listed && entry.attributes().isDirectory()) {
+                    finder = whole;
+                }
+                (finder == null ? gone : unexplained.computeIfAbsent(finder, _ -> new HashMap<>())).put(path, entry);
             }
         }
-        Map<String, Entry> deletable = recent.unlabelled(gone, path -> absences.getOrDefault(path, UNEXPLAINED).since,
-                !arrived.isEmpty());
-        deletable.putAll(labels != null && labels.acceptsDepartures() ? labels.unlabelled(unexplained) : unexplained);
-        remove(state, deletable, due, since);
+        Map<String, Entry> deletable = recent.unlabelled(gone, path -> requireNonNull(absences.get(path)).since,
+                hasArrivals);
+        unexplained.forEach((finder, found) -> {
+            deletable.putAll(finder.labels.unlabelled(found));
+            found.keySet().stream().filter(path -> !deletable.containsKey(path)).forEach(finder.unfinished::add);
+        });
+        remove(state, deletable, due, since, since == Hints.NEVER ? anyFinder : null);
         due.forEach(absences::remove);
         return true;
     }
 
+    private static boolean isOpen(@Nullable Comparison comparison) {
+        return comparison != null && comparison.labels.acceptsDepartures();
+    }
+
     private void removeAbsent(List<String> paths) {
         State state = reader.read(paths);
-        remove(state, storedOf(state, paths), paths, Hints.now());
+        remove(state, storedOf(state, paths), paths, Hints.now(), null);
     }
 
     /** Returns the stored entries of those paths that are absent in the source. */
@@ -354,7 +499,8 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     /** Deletes entries, and then gives their directories the times of the source. */
-    private void remove(State state, Map<String, Entry> gone, Collection<String> looked, long since) {
+    private void remove(State state, Map<String, Entry> gone, Collection<String> looked, long since,
+            @Nullable Comparison comparison) {
         FileStatus top = state.found().getFirst().status();
         if (!gone.isEmpty() && mounts.isOtherTop(top)) {
             requireEntries();
@@ -367,124 +513,148 @@ public final class LocalMirror implements Mirror, TreeSource {
                 .forEach(path -> BytePaths.addWithAncestors(path, parents));
         state.absent().removeAll(seen);
         state.found().removeIf(found -> !found.path().isEmpty() && !parents.contains(found.path()));
-        write(state, since);
+        write(state, since, comparison, true);
+        reader.forgetAncestors();
     }
 
     /** An empty directory that has not been seen with entries may be a mount point. */
     private void requireEntries() {
-        try (Posix.Directory top = posix.openDirectory(source.source(), true)) {
-            FileStatus status = top.status();
-            if (mounts.isOtherTop(status) && top.names().isEmpty() && !edits.isEmpty(context.target().inode())) {
-                throw new InputException("nothing is deleted, because " + entries.shown(new byte[0])
-                        + " is empty and may not be mounted");
+        Map.Entry<FileStatus, Boolean> current = calls.call(call -> {
+            try (Posix.Directory directory = call.open("")) {
+                return Map.entry(directory.status(), directory.names(0) != null);
             }
-            mounts.setTop(status);
+        });
+        if (mounts.isOtherTop(current.getKey()) && current.getValue() && !edits.isEmpty(context.target().inode())) {
+            throw new InputException(
+                    "nothing is deleted, because " + entries.shown(new byte[0]) + " is empty and may not be mounted");
         }
+        mounts.setTop(current.getKey());
     }
 
-    /** Implements {@link Sweep.Lister}. The results end before the first further directory that is too large to be listed beside the others. */
     private List<Optional<List<byte[]>>> names(List<String> paths) {
         if (paths.contains("")) {
             reader.read(List.of());
             requireEntries();
         }
-        List<Listing> listings = threads.map(IntStream.range(0, paths.size()).boxed().toList(), posix,
-                (calls, i) -> list(calls, paths.get(i), i == 0 ? Long.MAX_VALUE : TreeScan.MAX_NAME_BYTES_AHEAD));
-        return listings.stream().takeWhile(listing -> !listing.isTooLarge)
-                .map(listing -> Optional.ofNullable(listing.names)).toList();
-    }
-
-    /** Watches and lists a directory. Any thread may call it. */
-    private Listing list(Posix calls, String path, long maxBytes) {
-        byte[] local = entries.localPath(BytePaths.bytes(path));
-        try {
-            watch(path, local);
-            try (Posix.Directory directory = calls.openDirectory(local, path.isEmpty())) {
-                List<byte[]> names = directory.names(maxBytes);
-                return new Listing(names, names == null);
-            }
-        } catch (PosixException e) {
-            if (path.isEmpty()) {
-                throw e;
-            }
-            if (!e.vanished()) {
-                unreadable(path, String.valueOf(e.getMessage()), e.isDenied());
-            }
-            return new Listing(null, false);
-        }
-    }
-
-    private void watch(String path, byte[] local) {
-        try {
-            if (watches != null) {
-                watches.watch(path, local);
-            }
-        } catch (PosixException e) {
-            if (e.errno() != ENOSPC) {
-                throw e;
-            }
-            lacksWatches = true;
-            problems.setCondition(UNWATCHED, "", "only comparisons find the changes in some directories, because the"
-                    + " limit of watches is reached; raise fs.inotify.max_user_watches", false);
-        }
+        return lister.names(paths);
     }
 
     @Override
-    public void startComparison(boolean followsLoss) {
-        this.followsLoss = followsLoss;
-        lacksEntries = false;
-        listed = Hints.NEVER;
-        // The hints that are still being applied may have stored the new path of a file whose old path the comparison reaches first.
-        long earlierMillis = TimeUnit.NANOSECONDS.toMillis(Hints.now() - Math.min(polled, pendingSince()));
-        labels = MovedLabels.ofComparison(edits,
-                context.namespace().readVersion() - (earlierMillis << Identifiers.VERSION_LOGICAL_BITS), scratch,
-                unsettled);
-        hasFailed = false;
-        counters.refreshesUnsupported = false;
-        counters.unrefreshed.reset();
-        lackedWatches = lacksWatches;
-        lacksWatches = false;
-        repaired = 0;
-        comparisonStart = Hints.now();
-        comparison.add("", comparisonStart);
-        checkFileSystems();
+    public boolean comparesSubtrees() {
+        return true;
+    }
+
+    private Comparison newComparison(Scan scan, long version) {
+        checkSource();
+        reader.forgetAncestors();
+        return new Comparison(scan, version, newSweep(),
+                MovedLabels.ofComparison(edits, version, scratch, unsettled, identities));
+    }
+
+    @Override
+    public List<Scan> resume() {
+        comparisons.values().forEach(failed -> failed.labels.close());
+        comparisons.clear();
+        for (Checkpoint.Saved saved : inherited.comparisons()) {
+            long ageMillis = Math.max(1,
+                    (context.namespace().readVersion() - saved.version()) >> Identifiers.VERSION_LOGICAL_BITS);
+            long start = Math.max(1, context.leaseStart() - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+            Comparison comparison = newComparison(new Scan(saved.root(), start, saved.request()), saved.version());
+            comparisons.put(saved.root(), comparison);
+            comparison.resume(saved);
+            checkFileSystems();
+        }
+        return comparisons.values().stream().map(each -> each.scan).toList();
+    }
+
+    @Override
+    public long startComparison(Scan scan, boolean followsLoss, long notBefore) {
+        Comparison last = scan.root().isEmpty() ? finished : null;
+        Comparison comparison;
+        if (last != null && last.resumedTrees != null && last.begun >= notBefore) {
+            // Only the part that the previous follower has read lacks events and watches.
+            comparison = newComparison(new Scan("", last.begun, last.scan.request()), versionAt(last.begun));
+            comparison.skipped = last.resumedTrees;
+            comparison.hasFailed = last.hasFailed;
+            comparison.lacksMounts = last.lacksMounts;
+            comparison.lacksEntries = last.lacksEntries;
+            comparison.isPartial = !problems.setAside().isEmpty();
+        } else {
+            // The hints that are still being applied may have stored the new path of a file whose old path the comparison reaches first.
+            comparison = newComparison(scan, versionAt(Math.min(polled, pendingSince())));
+        }
+        comparison.followsLoss = followsLoss;
+        comparison.add(scan.root());
+        comparisons.put(scan.root(), comparison);
+        if (scan.root().isEmpty()) {
+            identities.startComparison();
+            counters.refreshesUnsupported = false;
+            counters.isBeforeFormat6 = false;
+            counters.unrefreshed.reset();
+            lackedWatches = lacksWatches;
+            lacksWatches = lackedWatches && !comparison.skipped.isEmpty();
+            checkFileSystems();
+        }
+        return comparison.scan.start();
     }
 
     @Override
     public boolean work() {
         boolean isBusy = confirmAbsences();
-        isBusy |= sweep(arrivals, true);
-        recent.settle(polled, arrivals.since(), absentSince(), arrived.keySet(),
-                labels, this::removeAbsent);
-        MovedLabels moved = labels;
-        if (moved != null && sweep(comparison, false)) {
-            return true;
-        }
-        if (listed == Hints.NEVER) {
-            afterListing.raise();
-            listed = afterListing.time();
-        }
-        // A labelled file may have moved behind the comparison, into a directory that only its event leads to.
-        if (moved != null && absences.values().stream().allMatch(absence -> absence.seen > listed)
-                && (!moved.hasDepartures() || afterListing.isPassed(polled, arrivals.since()))) {
-            // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
-            moved.moveLabels(List.of(""), Map.of(), recent::protect);
-            moved.removeLog(!lacksEntries);
-            if (!lacksEntries) {
-                moved.removeKept(this::removeAbsent);
-            } else if (moved.keepsAny()) {
-                keep("");
+        isBusy |= sweep(arrivals, null);
+        recent.settle(polled, arrivals.since(), absentSince(), this::protect, this::removeAbsent);
+        for (Comparison each : comparisons.values()) {
+            if (sweep(each.sweep, each)) {
+                isBusy = true;
+            } else {
+                tryFinish(each);
             }
-            moved.close();
-            labels = null;
-            clearConditions();
-            checkFileSystems();
         }
         return isBusy;
     }
 
+    /** Records that labels were moved to an inode, so that an older departure does not take them away. */
+    private void protect(long inode, List<Xattr> labels) {
+        unsettled.forEach(each -> each.protect(inode, labels));
+    }
+
+    private void tryFinish(Comparison comparison) {
+        MovedLabels moved = comparison.labels;
+        if (comparison.listed == Hints.NEVER) {
+            comparison.afterListing.raise();
+            comparison.listed = comparison.afterListing.time();
+        }
+        // A labelled file may have moved behind the comparison, into a directory that only its event leads to.
+        if (absences.values().stream()
+                .anyMatch(absence -> absence.seen <= comparison.listed || comparison.equals(absence.finder))
+                || (moved.hasDepartures() && !comparison.afterListing.isPassed(polled, arrivals.since()))) {
+            return;
+        }
+        moved.moveLabels(this::protect);
+        // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
+        boolean deletes = !comparison.lacksEntries;
+        if ((comparison.isPartial || comparison.mayHaveMissedMove) && deletes) {
+            deletes = moved.postpone(comparison.isPartial);
+        } else if (!comparison.isPartial) {
+            moved.removeLog(deletes);
+        }
+        if (deletes) {
+            moved.removeKept(this::removeAbsent);
+        } else if (moved.keepsAny()) {
+            keep(comparison.scan.root());
+        }
+        moved.close();
+        comparisons.remove(comparison.scan.root());
+        if (comparison.scan.root().isEmpty()) {
+            finished = comparison;
+            isOtherHost &= comparison.lacksMounts || comparison.isPartial;
+            clearConditions(comparison.scan.start());
+            checkFileSystems();
+        }
+    }
+
     /** Clears the conditions that a comparison has not met again. */
-    private void clearConditions() {
+    private void clearConditions(long comparisonStart) {
         problems.setCondition(UNREFRESHED, "", counters.refreshWarning(), false);
         lackedWatches = false;
         if (!lacksWatches) {
@@ -497,32 +667,61 @@ public final class LocalMirror implements Mirror, TreeSource {
         }
     }
 
-    private boolean sweep(Sweep sweep, boolean followsEvents) {
+    /** Works on one slice of a comparison, or of the arrivals. Returns false if there is none. */
+    private boolean sweep(Sweep sweep, @Nullable Comparison comparison) {
         Sweep.Slice slice = sweep.slice();
         if (slice == null) {
             return false;
         }
-        State state = reader.read(Stream.concat(slice.directories().stream(), slice.children().stream()).toList());
-        isSparse = false;
-        long before = counters.changes();
-        try {
-            write(state, followsEvents ? slice.since() : Hints.NEVER);
-        } finally {
-            isSparse = true;
+        State state = reader.descend(List.copyOf(slice.directories().keySet()), slice.children());
+        for (Found found : state.found()) {
+            Boolean isRead = slice.directories().get(found.path());
+            if (isRead != null && found.entry().isDirectory()) {
+                found.entry().scanState = isRead ? SourceFacts.ScanState.READ : SourceFacts.ScanState.UNREAD;
+            }
         }
-        repaired += followsEvents ? 0 : counters.changes() - before + state.absent().size();
-        sweep.done(slice, slice.children().stream().filter(state.directories()::containsKey).toList());
+        long before = counters.changes();
+        write(state, comparison == null ? slice.since() : Hints.NEVER, comparison, slice.directories().isEmpty());
+        sweep.done(slice, slice.children().stream().filter(state.directories()::containsKey)
+                .filter(path -> comparison == null || slice.directories().isEmpty()
+                        || !comparison.skipped.contains(path))
+                .toList());
+        if (comparison != null) {
+            comparison.repaired += counters.changes() - before + state.absent().size();
+            if (!receivesEvents() || (watches == null && context.hints().lastEventAtMillis() == 0)) {
+                comparison.mayHaveMissedMove |= state.found().stream().anyMatch(
+                        found -> found.entry().isDirectory() && found.status().ctimeNs() > comparison.begunWallNs);
+            }
+            comparison.entries += slice.directories().isEmpty() ? 0 : slice.children().size();
+            comparison.save(absences.entrySet().stream().filter(absence -> absence.getValue().finder != null)
+                    .map(Map.Entry::getKey));
+        }
         return true;
     }
 
     @Override
-    public boolean isComparing() {
-        return labels != null;
+    public boolean isComparing(String root) {
+        return comparisons.containsKey(root);
     }
 
     @Override
     public boolean comparedEverything() {
-        return !hasFailed;
+        return finished != null && !finished.hasFailed;
+    }
+
+    @Override
+    public SourceScans.Progress progress() {
+        Collection<Comparison> all = comparisons.values();
+        // Without the stored identity map, a successor could not find the entries that were written before the position.
+        List<Checkpoint.Saved> saved = context.scans() == null
+                ? List.of()
+                : all.stream().map(Comparison::saved).toList();
+        return new SourceScans.Progress(
+                all.stream().mapToLong(each -> Math.max(1, each.version >> Identifiers.VERSION_LOGICAL_BITS)).min()
+                        .orElse(0),
+                all.stream().mapToLong(each -> each.entries).sum(),
+                all.stream().mapToLong(each -> each.sweep.queued()).sum(),
+                new Checkpoint(isOtherHost ? SEVERAL_HOSTS : host, saved).encode());
     }
 
     @Override
@@ -535,10 +734,20 @@ public final class LocalMirror implements Mirror, TreeSource {
     }
 
     private void checkFileSystems() {
-        List<byte[]> roots = Stream.concat(Stream.of(""), mounts.paths().stream())
-                .map(path -> entries.localPath(BytePaths.bytes(path))).toList();
-        lacksAccessTimes = roots.stream().anyMatch(FileSystems::lacksAccessTimes);
-        isShared = roots.stream().anyMatch(FileSystems::isShared);
+        lacksAccessTimes = isAnyFileSystem(FileSystems::lacksAccessTimes);
+        isShared = isAnyFileSystem(FileSystems::isShared);
+    }
+
+    private boolean isAnyFileSystem(Predicate<byte[]> test) {
+        return calls.map(Stream.concat(Stream.of(""), mounts.paths().stream()).toList(), (call, path) -> {
+            try {
+                call.at(path);
+                return test.test(entries.localPath(BytePaths.bytes(path)));
+            } catch (PosixException _) {
+                // The next read of the hung file system reports it.
+                return false;
+            }
+        }).contains(true);
     }
 
     @Override
@@ -548,7 +757,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public long repairedEntries() {
-        return repaired;
+        return finished == null ? 0 : finished.repaired;
     }
 
     @Override
@@ -563,18 +772,31 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
-        MovedLabels moved = labels;
-        if (writeCause == Hints.NEVER && moved != null && moved.acceptsDepartures()) {
-            moved.displace(path, stored, storedLabels, how, heir, true);
+        Comparison comparison = writer;
+        if (comparison != null && isOpen(comparison)) {
+            comparison.labels.displace(path, stored, storedLabels, how, heir, true);
         } else {
             recent.labelsFor(writeCause).displace(path, stored, storedLabels, how, heir,
-                    !arrived.isEmpty() || recent.isHinted(stored));
+                    hasArrivals || hasOtherName(stored));
         }
+    }
+
+    /** Returns whether the file of an entry is stored, or being stored, at another path that is no editor's backup. */
+    private boolean hasOtherName(Entry stored) {
+        SourceFacts facts = stored.attributes().facts();
+        List<String> paths = new ArrayList<>(
+                writing.stream().filter(found -> found.status().inode() == facts.inode()).map(Found::path).toList());
+        identities.find(List.of(new Sources.Identity(facts.inode(), facts.birthNs())), (_, match) -> {
+            if (match.entry().inode() != stored.inode()) {
+                paths.add(match.path());
+            }
+        });
+        return facts.inode() == 0 || paths.stream().anyMatch(path -> FileIdentity.originalOf(path).isEmpty());
     }
 
     @Override
     public boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
-        if (!new MissingMounts(context.namespace(), entries, posix).isMissing(entry, stored)) {
+        if (!missingMounts.isMissing(entry, stored) && !(isOtherHost && missingMounts.wasCovered(entry, stored))) {
             return false;
         }
         String message = MissingMounts.message(entries.shown(entry.path));
@@ -582,7 +804,7 @@ public final class LocalMirror implements Mirror, TreeSource {
             throw new InputException(message);
         }
         unmounted.add(BytePaths.of(entry.path));
-        unreadable(BytePaths.of(entry.path), message, false);
+        failures.unmounted(BytePaths.of(entry.path));
         return true;
     }
 
@@ -593,7 +815,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public boolean hasStableInodes(PathEntry entry) {
-        return entries.hasStableInodes(entry);
+        return calls.test(BytePaths.of(entry.path), _ -> entries.hasStableInodes(entry));
     }
 
     @Override
@@ -643,11 +865,9 @@ public final class LocalMirror implements Mirror, TreeSource {
         if (watches != null) {
             watches.close();
         }
-        if (labels != null) {
-            labels.close();
-        }
-        threads.close();
+        comparisons.values().forEach(each -> each.labels.close());
+        calls.close();
         recent.close();
-        posix.close();
+        identities.close();
     }
 }

@@ -7,17 +7,19 @@ import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
+import java.util.function.Predicate;
 
 /**
  * Recognizes a stored directory whose file system is no longer mounted, for {@link TreeSource#isUnmounted}.
  *
- * @param posix belongs to the calling thread
+ * @param emptiness tests whether a directory of the source is empty
  */
-record MissingMounts(Namespace namespace, LocalEntries entries, Posix posix) {
+record MissingMounts(Namespace namespace, LocalEntries entries, Predicate<PathEntry> emptiness) {
     /** Returns whether the stored directory is a mount point, and the source now has no file system there, or another one that is empty. */
     boolean isMissing(PathEntry entry, Attributes stored) {
         return stored.facts().isMountPoint()
-                && (entry.get(EntryField.MOUNT_POINT, 1) == 0 || (entry.hasOtherIdentityThan(stored) && isEmpty(entry)))
+                && (entry.get(EntryField.MOUNT_POINT, 1) == 0
+                        || (entry.hasOtherIdentityThan(stored) && emptiness.test(entry)))
                 && isProtected(entry, stored);
     }
 
@@ -27,7 +29,7 @@ record MissingMounts(Namespace namespace, LocalEntries entries, Posix posix) {
      */
     boolean wasCovered(PathEntry entry, Attributes stored) {
         return entry.hasOtherIdentityThan(stored) && entry.get(EntryField.CTIME, Long.MAX_VALUE) < stored.createdNs()
-                && isEmpty(entry) && isProtected(entry, stored);
+                && emptiness.test(entry) && isProtected(entry, stored);
     }
 
     private boolean isProtected(PathEntry entry, Attributes stored) {
@@ -35,7 +37,7 @@ record MissingMounts(Namespace namespace, LocalEntries entries, Posix posix) {
                 && !namespace.readDir(entries.options().mount(), stored.inode(), null, 1, 0).items().isEmpty();
     }
 
-    private boolean isEmpty(PathEntry entry) {
+    static boolean isEmpty(Posix posix, LocalEntries entries, PathEntry entry) {
         try (Posix.Directory directory = posix.openDirectory(entries.localPath(entry.path), entry.path.length == 0)) {
             return directory.names(0) != null;
         } catch (PosixException _) {

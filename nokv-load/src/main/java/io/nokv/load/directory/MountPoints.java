@@ -3,6 +3,9 @@ package io.nokv.load.directory;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,6 +18,8 @@ final class MountPoints {
     private final Set<String> paths = new TreeSet<>();
     /** The inode number of the top directory, combined with its birth time because numbers are reused. Earlier releases stored only the number. */
     private long topIdentity;
+    /** The paths at which this follower has seen one. */
+    private final Set<String> seenHere = new HashSet<>();
 
     MountPoints(String memo, Set<String> forgotten) {
         if (!memo.isEmpty()) {
@@ -26,9 +31,10 @@ final class MountPoints {
     }
 
     /** Records a directory, and returns whether it has lost its file system. */
-    boolean isUnmounted(String path, FileStatus directory, long parentDevice) {
-        if (directory.isMountPoint(parentDevice)) {
+    boolean isUnmounted(String path, PathEntry directory) {
+        if (directory.get(EntryField.MOUNT_POINT, 0) != 0) {
             paths.add(path);
+            seenHere.add(path);
             return false;
         }
         return paths.contains(path);
@@ -39,7 +45,12 @@ final class MountPoints {
         return List.copyOf(paths);
     }
 
+    boolean wasSeenHere(String path) {
+        return seenHere.contains(path);
+    }
+
     void forget(String removed) {
+        seenHere.removeIf(path -> BytePaths.isWithin(path, removed));
         paths.removeIf(path -> path.equals(removed) || path.startsWith(removed + "/"));
     }
 

@@ -21,7 +21,7 @@ final class MountTable {
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     /** The mounts at each path, as the table's fields that identify them. */
-    private Map<String, String> mounts = Map.of();
+    private volatile Map<String, String> mounts = Map.of();
 
     /**
      * Returns the paths whose mounts have changed since the last call.
@@ -44,6 +44,15 @@ final class MountTable {
         changed.removeIf(path -> current.getOrDefault(path, "").equals(mounts.get(path)));
         mounts = current;
         return changed;
+    }
+
+    /** Returns the mount point at or above a path, or the top directory if there is none. Thread-safe. */
+    String mountPointOf(String path) {
+        String at = path;
+        while (!at.isEmpty() && !mounts.containsKey(at)) {
+            at = BytePaths.parent(at);
+        }
+        return at;
     }
 
     private static String read() {

@@ -1,22 +1,28 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the present state of some paths of a local tree. It goes down from the top, so it follows no symlink and notices a missing file system. */
@@ -34,58 +40,120 @@ final class PathReader {
      * @param found in depth-first order
      * @param absent the highest path of each missing part
      * @param directories the found directories whose entries are mirrored, with their devices
+     * @param unscanned the paths whose entries are unreadable or excluded, if they are directories
      */
-    record State(List<Found> found, List<String> absent, Map<String, Long> directories) {}
+    record State(List<Found> found, Set<String> absent, Map<String, Long> directories,
+            Map<String, SourceFacts.ScanState> unscanned) {
+        Map<String, Found> byPath() {
+            return found.stream().collect(Collectors.toMap(Found::path, each -> each));
+        }
+
+        /** Returns whether a path is known to be absent, from a directory on this device. */
+        boolean isAbsent(String path, long device) {
+            String highest = path;
+            while (!directories.containsKey(BytePaths.parent(highest))) {
+                highest = BytePaths.parent(highest);
+            }
+            return Objects.equals(directories.get(BytePaths.parent(highest)), device) && absent.contains(highest);
+        }
+    }
 
     /** The outcome of reading one path: either the entry or a failure. */
     private record Outcome(String path, @Nullable Found found, @Nullable PosixException failure) {}
 
     /** The receiver of the paths that cannot be read. */
     interface Failures {
-        /** Reports a path. If it {@code isDenied}, the follower lacks the permission, so a retry will not help. */
-        void unreadable(String path, String cause, boolean isDenied);
+        void unreadable(String path, PosixException cause);
+
+        void unmounted(String path);
     }
 
     private final ImportOptions options;
     private final LocalEntries entries;
-    private final Posix posix;
+
     private final MountPoints mounts;
     private final Failures failures;
-    private final ScanThreads threads;
+    private final SourceCalls calls;
+    /** The mirrored directories that the last read has found. */
+    private Map<String, Found> last = Map.of();
 
-    PathReader(ImportOptions options, LocalEntries entries, Posix posix, ScanThreads threads, MountPoints mounts,
+    PathReader(ImportOptions options, LocalEntries entries, SourceCalls calls, MountPoints mounts,
             Failures failures) {
         this.options = options;
         this.entries = entries;
-        this.posix = posix;
-        this.threads = threads;
+        this.calls = calls;
         this.mounts = mounts;
         this.failures = failures;
     }
 
     /** Throws if the top directory cannot be read, or is not mounted. */
     State read(Collection<String> paths) {
+        return read(paths, Map.of());
+    }
+
+    /** Reads directories and their entries. If the last read has found these same directories, their ancestors are not read again. */
+    State descend(List<String> directories, List<String> children) {
+        List<String> paths = Stream.concat(directories.stream(), children.stream()).toList();
+        Map<String, Found> earlier = last;
+        if (!directories.isEmpty() && earlier.keySet().containsAll(directories)) {
+            Map<String, Found> ancestors = new HashMap<>(earlier);
+            paths.forEach(ancestors::remove);
+            State state = read(paths, ancestors);
+            if (directories.stream().allMatch(path -> isSameFile(earlier.get(path), last.get(path)))) {
+                return state;
+            }
+        }
+        return read(paths);
+    }
+
+    /** Makes the next read start from the top. */
+    void forgetAncestors() {
+        last = Map.of();
+    }
+
+    static boolean isSameFile(@Nullable Found a, @Nullable Found b) {
+        return a != null && b != null && ImportOptions.FileId.of(a.status).equals(ImportOptions.FileId.of(b.status));
+    }
+
+    private Found readTop() {
+        Found top = calls.call(call -> {
+            try (Posix.Directory directory = call.open("")) {
+                FileStatus status = directory.status();
+                return new Found("", entries.entry(new byte[0], status, directory, SELF, directory.parentDevice()),
+                        status);
+            }
+        });
+        if (mounts.isUnmounted("", top.entry)) {
+            throw new InputException(MissingMounts.message(entries.shown(top.entry.path)));
+        }
+        return top;
+    }
+
+    private State read(Collection<String> paths, Map<String, Found> known) {
         SortedSet<String> all = new TreeSet<>(BytePaths.DEPTH_FIRST);
         paths.forEach(path -> BytePaths.addWithAncestors(path, all));
-        all.removeIf(path -> options.excludes(BytePaths.bytes(path), null));
-        State state = new State(new ArrayList<>(), new ArrayList<>(), new HashMap<>());
-        try (Posix.Directory top = open(posix, "")) {
-            FileStatus status = top.status();
-            long parentDevice = top.parentDevice();
-            if (mounts.isUnmounted("", status, parentDevice)) {
-                throw new InputException(unmounted(""));
-            }
-            add(state, new Found("", entries.entry(new byte[0], status, top, SELF, parentDevice), status), true);
-        }
+        State state = new State(new ArrayList<>(), new LinkedHashSet<>(), new HashMap<>(), new HashMap<>());
+        all.stream().filter(path -> options.excludes(BytePaths.bytes(path), null))
+                .forEach(path -> state.unscanned.put(path, SourceFacts.ScanState.EXCLUDED));
+        all.removeAll(state.unscanned.keySet());
+        add(state, known.containsKey("") ? known.get("") : readTop(), true);
         // A level is read concurrently, once the one above has shown which of its paths are directories.
         Map<Long, List<String>> levels = new TreeMap<>();
         all.forEach(path -> levels.computeIfAbsent(path.chars().filter(c -> c == '/').count(), _ -> new ArrayList<>())
                 .add(path));
         for (List<String> level : levels.values()) {
-            threads.map(siblings(level, state), posix, (calls, siblings) -> read(calls, siblings, state))
+            for (String path : level) {
+                if (known.containsKey(path) && state.directories.containsKey(BytePaths.parent(path))) {
+                    add(state, known.get(path), true);
+                }
+            }
+            level.removeIf(known::containsKey);
+            calls.map(siblings(level, state), (call, siblings) -> read(call, siblings, state))
                     .forEach(outcomes -> outcomes.forEach(outcome -> accept(outcome, state)));
         }
         state.found.sort(Comparator.comparing(Found::path, BytePaths.DEPTH_FIRST));
+        last = state.found.stream().filter(found -> state.directories.containsKey(found.path))
+                .collect(Collectors.toMap(Found::path, found -> found));
         return state;
     }
 
@@ -106,22 +174,25 @@ final class PathReader {
         return groups;
     }
 
-    private List<Outcome> read(Posix calls, List<String> siblings, State state) {
+    private List<Outcome> read(SourceCalls.Call call, List<String> siblings, State state) {
         long device = Objects.requireNonNull(state.directories.get(BytePaths.parent(siblings.getFirst())));
-        try (Posix.Directory parent = open(calls, BytePaths.parent(siblings.getFirst()))) {
-            return siblings.stream().map(path -> read(parent, path, device)).toList();
+        try (Posix.Directory parent = call.open(BytePaths.parent(siblings.getFirst()))) {
+            return siblings.stream().map(path -> read(call, parent, path, device)).toList();
         } catch (PosixException e) {
             return siblings.stream().map(path -> new Outcome(path, null, e)).toList();
         }
     }
 
-    private Outcome read(Posix.Directory parent, String path, long parentDevice) {
+    private Outcome read(SourceCalls.Call call, Posix.Directory parent, String path, long parentDevice) {
         byte[] name = BytePaths.name(path).bytes();
         try {
+            call.at(path);
             FileStatus status = parent.status(name, !options.oneFileSystem());
-            return new Outcome(path,
-                    new Found(path, entries.entry(BytePaths.bytes(path), status, parent, name, parentDevice), status),
-                    null);
+            PathEntry entry = entries.entry(BytePaths.bytes(path), status, parent, name, parentDevice);
+            if (entry.isDirectory() && status.device() == parentDevice) {
+                entry.set(EntryField.SOURCE_HANDLE, parent.handleHash(name));
+            }
+            return new Outcome(path, new Found(path, entry, status), null);
         } catch (PosixException e) {
             return new Outcome(path, null, e);
         }
@@ -133,7 +204,9 @@ final class PathReader {
         } else if (outcome.failure != null && outcome.failure.vanished()) {
             state.absent.add(outcome.path);
         } else if (outcome.failure != null) {
-            failures.unreadable(outcome.path, String.valueOf(outcome.failure.getMessage()), outcome.failure.isDenied());
+            failures.unreadable(outcome.path, outcome.failure);
+            state.unscanned.put(outcome.failure.isDenied() ? BytePaths.parent(outcome.path) : outcome.path,
+                    SourceFacts.ScanState.UNREAD);
         }
     }
 
@@ -142,12 +215,17 @@ final class PathReader {
         FileStatus status = found.status;
         boolean isDirectory = status.type() == FileType.DIRECTORY;
         if (isDirectory && options.excludes(found.entry.path, status)) {
+            state.unscanned.put(found.path, SourceFacts.ScanState.EXCLUDED);
             return;
         }
         boolean descends = isDirectory && (!options.oneFileSystem() || status.device() == device);
-        if (descends && mounts.isUnmounted(found.path, status, device)) {
-            failures.unreadable(found.path, unmounted(found.path), false);
+        if (descends && mounts.isUnmounted(found.path, found.entry)) {
+            failures.unmounted(found.path);
+            state.unscanned.put(found.path, SourceFacts.ScanState.UNREAD);
             return;
+        }
+        if (isDirectory && !descends) {
+            state.unscanned.put(found.path, SourceFacts.ScanState.EXCLUDED);
         }
         add(state, found, descends);
     }
@@ -160,11 +238,4 @@ final class PathReader {
         }
     }
 
-    private String unmounted(String path) {
-        return MissingMounts.message(entries.shown(BytePaths.bytes(path)));
-    }
-
-    private Posix.Directory open(Posix calls, String path) {
-        return calls.openDirectory(entries.localPath(BytePaths.bytes(path)), path.isEmpty());
-    }
 }

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.TreePage;
 import io.nokv.load.follow.Hints.Move;
 import io.nokv.load.follow.IsolatedWrites;
 import io.nokv.load.follow.Problems;
+import io.nokv.load.labels.FileIdentity;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TreeEdits;

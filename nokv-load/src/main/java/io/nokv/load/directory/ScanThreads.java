@@ -1,14 +1,9 @@
 package io.nokv.load.directory;
 
 import io.nokv.load.posix.Posix;
-import io.nokv.load.tree.Tasks;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -40,14 +35,11 @@ final class ScanThreads implements AutoCloseable {
         pool.execute(() -> task.accept(POSIX.get()));
     }
 
-    /** Applies a function to all inputs concurrently, and rethrows the first failure. A single input runs on the caller's thread, with {@code own}. */
-    <T, R> List<R> map(List<T> inputs, Posix own, BiFunction<Posix, T, R> function) {
-        if (inputs.size() == 1) {
-            return List.of(function.apply(own, inputs.getFirst()));
-        }
-        List<Future<R>> results = new ArrayList<>();
-        inputs.forEach(input -> results.add(pool.submit(() -> function.apply(POSIX.get(), input))));
-        return results.stream().map(Tasks::await).toList();
+    /** Changes the number of threads, to make up for those that hang. */
+    synchronized void resize(int count) {
+        pool.setMaximumPoolSize(Math.max(count, pool.getMaximumPoolSize()));
+        pool.setCorePoolSize(count);
+        pool.setMaximumPoolSize(count);
     }
 
     /** Starts no further task. It does not wait, because a call to an unreachable file server may never return. */

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
@@ -13,8 +14,6 @@ import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
@@ -90,27 +89,29 @@ public final class TreeImport {
 
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
-        try (Posix posix = opener.get(); ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(namespace, options, tally, posix);
+        try (Posix posix = opener.get();
+                ScanThreads threads = new ScanThreads(options.scanThreads(), opener);
+                FirstNames firstNames = new FirstNames(scratch)) {
+            DirectorySource source = new DirectorySource(namespace, options, tally, posix, firstNames);
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (MovedLabels labels = keepsLabels
-                    ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>())
-                    : new MovedLabels(edits, 0, scratch, new HashSet<>())) {
+                    ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>(), null)
+                    : new MovedLabels(edits, 0, scratch, new HashSet<>(), null)) {
                 if (keepsLabels) {
                     source.keepLabels(labels);
                 }
                 try (TreeWriter writer = new TreeWriter(namespace, target, writing, source, counters)) {
-                    source.read(writer, threads);
+                    source.read(writer, threads, edits);
                     writer.finish();
                 } catch (NamespaceException e) {
                     if (e.reason() == Reason.QUOTA_EXCEEDED && labels.keepsAny()) {
-                        labels.moveLabels(List.of(""), Map.of(), null);
+                        labels.moveLabels(null);
                         labels.removeLog(true);
                         return false;
                     }
                     throw e;
                 }
-                labels.moveLabels(List.of(""), Map.of(), null);
+                labels.moveLabels(null);
                 labels.removeLog(!tally.hasFailed());
                 if (labels.keepsAny() && source.confirmDeletion()) {
                     labels.removeKept(edits::removeKeepingTimes);

@@ -1,6 +1,7 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
@@ -117,6 +118,10 @@ final class TreeScan implements AutoCloseable {
         }
         if (first.failure == null) {
             levels.push(new Level(first));
+            // A directory may be readable without being searchable.
+            boolean isDenied = first.items.stream().anyMatch(each -> each.item instanceof Skipped skipped
+                    && skipped.failure != null && skipped.failure.isDenied());
+            directory.entry.scanState = isDenied ? SourceFacts.ScanState.UNREAD : SourceFacts.ScanState.READ;
         }
         return new Found(directory.status, directory.entry, first.failure == null, first.failure);
     }

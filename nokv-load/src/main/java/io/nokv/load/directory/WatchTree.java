@@ -6,11 +6,14 @@ import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,8 @@ final class WatchTree implements AutoCloseable {
     private final Map<Integer, Node> byWatch = new HashMap<>();
     private final Map<Integer, Departure> departures = new LinkedHashMap<>();
     private boolean closed;
+    /** For each running call of {@link #watch}, the watches that have ended since its start. */
+    private final Set<List<Integer>> ended = Collections.newSetFromMap(new IdentityHashMap<>());
 
     WatchTree(Hints hints) {
         this.hints = hints;
@@ -56,10 +61,31 @@ final class WatchTree implements AutoCloseable {
      *
      * @throws PosixException if the directory is gone, or the limit of watches is reached
      */
-    synchronized void watch(String path, byte[] localPath) {
-        // Older events must see the older paths.
-        poll();
-        int watch = inotify.watch(localPath, path.isEmpty());
+    void watch(String path, byte[] localPath) {
+        List<Integer> endedMeanwhile = new ArrayList<>();
+        synchronized (this) {
+            ended.add(endedMeanwhile);
+        }
+        try {
+            // Older events must see the older paths.
+            while (poll()) {
+                // The call may hang, so it must not hold the lock.
+                int watch = inotify.watch(localPath, path.isEmpty());
+                synchronized (this) {
+                    if (!closed && !endedMeanwhile.contains(watch)) {
+                        register(path, watch);
+                        return;
+                    }
+                }
+            }
+        } finally {
+            synchronized (this) {
+                ended.remove(endedMeanwhile);
+            }
+        }
+    }
+
+    private void register(String path, int watch) {
         Node node = top;
         for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
             Node child = node.children.get(name);
@@ -102,6 +128,7 @@ final class WatchTree implements AutoCloseable {
         if (node.watch != NO_WATCH) {
             byWatch.remove(node.watch);
             inotify.unwatch(node.watch);
+            ended.forEach(watches -> watches.add(node.watch));
             node.watch = NO_WATCH;
         }
     }

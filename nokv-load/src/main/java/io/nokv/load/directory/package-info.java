@@ -3,6 +3,6 @@
  * {@link io.nokv.load.directory.ImportReport}. {@code DirectorySource} reads the tree through {@link io.nokv.load.posix}, and passes its entries
  * to the writer in {@link io.nokv.load.tree}.
  *
- * <p>Memory grows with the names in the directories on the current path and with the number of hard-linked files, not with the tree.
+ * <p>Memory grows with the names in the directories on the current path, not with the tree.
  */
 package io.nokv.load.directory;

@@ -17,7 +17,8 @@ public final class Hints {
     /** Later than every value of {@link #now}. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    private static final long ORIGIN = System.nanoTime() - 1;
+    /** Decades ago, so that the start of a resumed comparison has a positive time. */
+    private static final long ORIGIN = System.nanoTime() - (1L << 60);
     private static final long MAX_BYTES = 32 << 20;
     private static final int HINT_BYTES = 96;
     /** Anyone who can reach a webhook can cause rejections, so they cause at most one comparison in this time. */
@@ -136,7 +137,7 @@ public final class Hints {
         return rejectedEvents;
     }
 
-    long lastEventAtMillis() {
+    public long lastEventAtMillis() {
         return lastEventAtMillis;
     }
 

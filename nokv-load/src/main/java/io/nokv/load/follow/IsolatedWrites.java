@@ -30,7 +30,7 @@ public record IsolatedWrites<T>(Problems problems, Consumer<List<T>> writer, BiC
         }
     }
 
-    private static boolean isCausedByItem(NamespaceException failure) {
+    public static boolean isCausedByItem(NamespaceException failure) {
         return switch (failure.reason()) {
             case QUOTA_EXCEEDED, TOO_LARGE, INVALID_ARGUMENT, OPERATION_NOT_PERMITTED, TOO_MANY_LINKS, NAME_TOO_LONG,
                     PATH_TOO_LONG, INVALID_NAME ->

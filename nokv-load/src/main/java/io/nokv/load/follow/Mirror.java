@@ -2,8 +2,11 @@ package io.nokv.load.follow;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the present state of parts of a source into a directory, for one lease. It belongs to the follower's thread. A method that throws has lost no
@@ -15,9 +18,20 @@ public interface Mirror extends AutoCloseable {
      *
      * @param options has the token of the lease
      * @param memo the last {@link #memo} of this source; empty for a new one
+     * @param scans the stored queue at the start of the lease; null before data format 6
+     * @param leaseStart a time of {@link Hints#now}
      */
     record Context(Namespace namespace, TargetDirectory target, LoadOptions options, Hints hints, Problems problems,
-            String memo) {}
+            String memo, @Nullable SourceScans scans, long leaseStart) {}
+
+    /**
+     * A comparison.
+     *
+     * @param root the compared subtree; empty for the whole source
+     * @param start a time of {@link Hints#now} before its first read
+     * @param request the last request that was made before that
+     */
+    record Scan(String root, long start, long request) {}
 
     /** Adds the events that the source itself has queued to the hints. Does not wait. */
     default void poll() {}
@@ -36,14 +50,30 @@ public interface Mirror extends AutoCloseable {
     /** Makes the named entries equal to the source. It may leave work for {@link #work}. */
     void apply(Hints.Batch batch);
 
+    /** Returns whether a {@link Scan} may have any root. */
+    default boolean comparesSubtrees() {
+        return false;
+    }
+
+    /** Continues the comparisons of the previous follower, and returns them. It is called before any other work. */
+    default List<Scan> resume() {
+        return List.of();
+    }
+
     /**
-     * Starts a comparison of the whole source. None is running.
+     * Starts a comparison. None with the same root is running.
      *
      * @param followsLoss whether events were lost since the last one
+     * @param notBefore the reads since this time need not be repeated
+     * @return the time before which the comparison finds all changes
      */
-    void startComparison(boolean followsLoss);
+    long startComparison(Scan scan, boolean followsLoss, long notBefore);
 
-    boolean isComparing();
+    boolean isComparing(String root);
+
+    default SourceScans.Progress progress() {
+        return SourceScans.Progress.NONE;
+    }
 
     /** Returns whether the last comparison could read the whole source. */
     boolean comparedEverything();

@@ -134,7 +134,7 @@ public final class Problems {
     }
 
     /** Returns the paths that are set aside, each with whether the tree below it is affected. */
-    synchronized Map<String, Boolean> setAside() {
+    public synchronized Map<String, Boolean> setAside() {
         Map<String, Boolean> paths = new HashMap<>();
         retried.values().forEach(open -> paths.put(open.path, open.isTree));
         return paths;
@@ -152,6 +152,13 @@ public final class Problems {
         hasClosed |= skipped.values().removeIf(isOver);
         hasClosed |= unlisted.values().removeIf(isOver);
         return hasClosed;
+    }
+
+    /** Closes the problems in a subtree that its comparison did not meet again. */
+    synchronized void endSubtree(Mirror.Scan scan) {
+        retried.values().removeIf(open -> open.seen < scan.start() && BytePaths.isWithin(open.path, scan.root()));
+        skipped.values().removeIf(
+                open -> open.seen < scan.start() && BytePaths.isWithin(open.path, BytePaths.shown(scan.root())));
     }
 
     /** Returns the problems that fit into a report. The last one counts the others. */

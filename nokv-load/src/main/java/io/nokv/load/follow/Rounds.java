@@ -5,9 +5,11 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.TreeWriter;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ final class Rounds {
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MAX_RUNNING_SUBTREES = 8;
     private static final String ROUND = "round";
     private static final String EVENTS = "events";
 
@@ -48,7 +51,13 @@ final class Rounds {
     private long lost = Hints.now();
     /** The start of the running retry of the entries that are set aside, or 0. */
     private long retrying;
+    /** The start of the last finished retry. */
+    private long retried;
     private boolean isRetryRequested;
+    private boolean hasResumed;
+    /** The running comparisons of subtrees, by their roots. */
+    private final Map<String, Mirror.Scan> subtrees = new HashMap<>();
+    private SourceScans.Progress progress;
     private boolean hadRejections;
     private long retryNanos = MIN_RETRY_NANOS;
     private long nextRetry;
@@ -73,7 +82,8 @@ final class Rounds {
         this.hasEvents = !settings.events().equals(Follower.NO_EVENTS);
         this.compareNanos = TimeUnit.MILLISECONDS.toNanos(settings.compareMillis());
         this.notices = notices;
-        this.waits = new Waits(lease.source().requests().served());
+        this.waits = new Waits(lease.source().requests().served(), mirror.comparesSubtrees());
+        this.progress = context.scans() == null ? SourceScans.Progress.NONE : context.scans().progress();
         this.inherited = lease.source().health();
         this.repaired = inherited.repairedEntries();
         this.rejectedBefore = hints.rejectedEvents();
@@ -122,11 +132,14 @@ final class Rounds {
         problems.setCondition(EVENTS, "", hints.problem(), false);
         boolean trustsEvents = hasEvents && hints.problem().isEmpty() && mirror.receivesEvents();
         // The requests must be read before the clock.
-        Source.Requests requests = lease.source().requests();
+        Source source = lease.source();
         long start = Hints.now();
-        if (waits.accept(requests, trustsEvents, start)) {
+        if (waits.accept(source, start)) {
             nextCheck = 0;
             isRetryRequested = true;
+        }
+        if (!hasResumed) {
+            resume();
         }
         if (hasEvents && start >= nextCheck) {
             mirror.checkSource();
@@ -144,25 +157,69 @@ final class Rounds {
             nextComparison = 0;
         }
         hadRejections = hasRejections;
-        if (comparing == 0 && (lacksEvents() || start >= nextComparison || waits.needsComparison(finished))) {
-            long now = Hints.now();
-            mirror.startComparison(lacksEvents());
-            comparing = now;
-        }
+        startComparisons(trustsEvents && !lacksEvents());
         boolean isBusy = mirror.work();
         noteLoss();
         long applied = Math.min(start, Math.min(hints.since(), mirror.pendingSince()));
         boolean hasClosed = endRetry(applied);
         hasClosed |= endComparison();
+        endSubtrees();
         problems.setCondition(ROUND, "", "", true);
         // The mirror may have held back work for a problem that has just closed. It resumes that work in the next round.
         if (!lacksEvents() && !hasClosed) {
             caughtUp = Math.max(caughtUp, trustsEvents ? applied : Math.min(applied, finished));
-            if (!isRetryRequested && retrying == 0) {
-                waits.answer(caughtUp, finished, !problems.failsWaits());
+        }
+        if (!hasClosed) {
+            // No retry ends while events are missing, but the comparison of a subtree has retried its own entries.
+            waits.answer(lacksEvents() ? applied : Math.min(applied, retried),
+                    lacksEvents() ? 0 : Math.min(caughtUp, retried), finished,
+                    !problems.failsWaits());
+        }
+        progress = mirror.progress();
+        return isBusy || hasClosed;
+    }
+
+    private void resume() {
+        noteLoss();
+        for (Mirror.Scan scan : mirror.resume()) {
+            waits.resumed(scan);
+            if (scan.root().isEmpty()) {
+                comparing = scan.start();
+                // A source without events has lost none.
+                lost = hasEvents ? lost : 0;
+            } else {
+                subtrees.put(scan.root(), scan);
             }
         }
-        return isBusy || hasClosed;
+        hasResumed = true;
+    }
+
+    private void startComparisons(boolean trustsEvents) {
+        Map<String, Long> needed = waits.neededComparisons(finished, trustsEvents);
+        long now = Hints.now();
+        if (comparing == 0 && (lacksEvents() || now >= nextComparison || needed.containsKey(""))) {
+            // A request that only waits for events accepts any comparison since their loss.
+            long requested = waits.neededComparisons(finished, true).getOrDefault("", 0L);
+            comparing = mirror.startComparison(new Mirror.Scan("", now, waits.latest()), lacksEvents(),
+                    lacksEvents() ? Math.max(lost, requested) : now);
+        }
+        for (String root : needed.keySet()) {
+            if (!root.isEmpty() && !subtrees.containsKey(root) && subtrees.size() < MAX_RUNNING_SUBTREES) {
+                Mirror.Scan scan = new Mirror.Scan(root, now, waits.latest());
+                mirror.startComparison(scan, false, now);
+                subtrees.put(root, scan);
+            }
+        }
+    }
+
+    private void endSubtrees() {
+        for (Mirror.Scan scan : List.copyOf(subtrees.values())) {
+            if (!mirror.isComparing(scan.root())) {
+                subtrees.remove(scan.root());
+                problems.endSubtree(scan);
+                waits.compared(scan);
+            }
+        }
     }
 
     /** Turns the entries that are set aside into hints, after a pause or at once for a new request. */
@@ -173,6 +230,7 @@ final class Rounds {
         isRetryRequested = false;
         Map<String, Boolean> paths = problems.setAside();
         if (paths.isEmpty()) {
+            retried = start;
             retryNanos = MIN_RETRY_NANOS;
             nextRetry = start + retryNanos;
         } else {
@@ -188,12 +246,13 @@ final class Rounds {
         boolean hasClosed = problems.endRetry(retrying);
         retryNanos = Math.max(Hints.now() - retrying, Math.min(2 * retryNanos, MAX_RETRY_NANOS));
         nextRetry = Hints.now() + retryNanos;
+        retried = retrying;
         retrying = 0;
         return hasClosed;
     }
 
     private boolean endComparison() {
-        if (comparing == 0 || mirror.isComparing()) {
+        if (comparing == 0 || mirror.isComparing("")) {
             return false;
         }
         boolean hasClosed = problems.endComparison(comparing);
@@ -228,7 +287,8 @@ final class Rounds {
         SourceHealth health = new SourceHealth(Math.max(inherited.lastEventAtMillis(), hints.lastEventAtMillis()),
                 Math.max(0, inherited.rejectedEvents()) + hints.rejectedEvents() - rejectedBefore, repaired,
                 mirror.accessTimes(), problems.report(), waits.answers());
-        lease.publish(new SourceLease.Progress(caughtUp, compared, waits.served(), health, mirror.memo()));
+        lease.publish(new SourceLease.Progress(caughtUp, compared, waits.served(), health, mirror.memo(), progress,
+                waits.answeredSubtrees()));
         return health.problems();
     }
 

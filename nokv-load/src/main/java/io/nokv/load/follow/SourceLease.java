@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.SourceScans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,8 @@ final class SourceLease implements AutoCloseable {
      *
      * @param compared the start of the last complete comparison
      */
-    record Progress(long caughtUp, long compared, long served, SourceHealth health, String memo) {}
+    record Progress(long caughtUp, long compared, long served, SourceHealth health, String memo,
+            SourceScans.Progress scans, List<Long> answered) {}
 
     private final Function<SourceChange, Source> server;
     private final Hints hints;
@@ -50,7 +52,8 @@ final class SourceLease implements AutoCloseable {
         this.server = server;
         this.hints = hints;
         this.source = claimed;
-        this.progress = new Progress(0, 0, claimed.requests().served(), claimed.health(), claimed.lease().memo());
+        this.progress = new Progress(0, 0, claimed.requests().served(), claimed.health(), claimed.lease().memo(),
+                claimed.scans() == null ? SourceScans.Progress.NONE : claimed.scans().progress(), List.of());
         this.thread = Thread.ofPlatform().daemon().name("nokv-follow-lease").start(this::renew);
     }
 
@@ -76,7 +79,8 @@ final class SourceLease implements AutoCloseable {
     }
 
     void publish(Progress next) {
-        boolean isAwaited = next.served != progress.served || !next.health.answers().equals(progress.health.answers());
+        boolean isAwaited = next.served != progress.served || !next.health.answers().equals(progress.health.answers())
+                || !next.answered.equals(progress.answered) || !next.scans.equals(progress.scans);
         progress = next;
         publishedAt = Hints.now();
         if (isAwaited) {
@@ -103,7 +107,7 @@ final class SourceLease implements AutoCloseable {
             Source next = server.apply(new SourceChange.Report(source.lease().token(), ageMillis(state.caughtUp),
                     state.compared == reportedComparison ? -1 : ageMillis(state.compared), state.served,
                     messages.substring(0, Math.min(messages.length(), MAX_PROBLEM_CHARS)), state.memo,
-                    releases, health));
+                    releases, health, state.scans, state.answered));
             reportedComparison = state.compared;
             if (next.lease().reports() < source.lease().reports()) {
                 // The numbers of requests have gone back too, so the follower must start over.

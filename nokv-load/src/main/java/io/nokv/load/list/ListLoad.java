@@ -1,11 +1,15 @@
 package io.nokv.load.list;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.input.InputException;
+import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TargetDirectory;
+import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
 import java.util.List;
 import java.util.function.Consumer;
@@ -74,13 +78,11 @@ public final class ListLoad {
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
             try {
-                try (TreeWriter writer = new TreeWriter(namespace, target, effective, list, counters)) {
-                    boolean hasAllXattrs = effective.delete() && list.hasAllXattrs();
-                    list.read(listed, entry -> {
-                        entry.hasAllXattrs = hasAllXattrs;
-                        writer.accept(entry);
-                    });
-                    target.publish(writer.finish());
+                // An export owns all attributes, and an object store cannot move a key.
+                if (effective.delete() && !effective.dryRun() && !list.hasAllXattrs() && !list.impliesDirectories()) {
+                    writeKeepingLabels(list, listed, target, effective);
+                } else {
+                    write(list, target, effective, consumer -> list.read(listed, consumer));
                 }
             } catch (RuntimeException e) {
                 if (!options.sync()) {
@@ -97,6 +99,46 @@ public final class ListLoad {
         if (!list.gaps().unterminated.isEmpty() && counters.trashed.sum() > 0) {
             notices.accept(
                     "the last line has no terminator, so the deleted entries were moved to the trash; if the list was truncated, get them back with nokv trash restore");
+        }
+    }
+
+    private void write(PathList list, TargetDirectory target, LoadOptions effective,
+            Consumer<Consumer<PathEntry>> entries) {
+        try (TreeWriter writer = new TreeWriter(namespace, target, effective, list, counters)) {
+            entries.accept(entry -> {
+                entry.hasAllXattrs = effective.delete() && list.hasAllXattrs();
+                writer.accept(entry);
+            });
+            target.publish(writer.finish());
+        }
+    }
+
+    private void writeKeepingLabels(PathList list, String listed, TargetDirectory target, LoadOptions effective) {
+        TreeEdits edits = new TreeEdits(namespace, target, effective, list, counters);
+        try (MovedLabels labels = MovedLabels.ofListing(edits, namespace.readVersion(), list.scratch())) {
+            boolean fits = true;
+            try {
+                list.keepLabels(labels);
+                write(list, target, effective, consumer -> list.read(listed, consumer));
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.QUOTA_EXCEEDED || !labels.keepsAny()) {
+                    throw e;
+                }
+                fits = false;
+            } finally {
+                list.keepLabels(null);
+            }
+            labels.moveLabels(null);
+            labels.removeKept(edits::removeKeepingTimes);
+            if (!fits) {
+                notices.accept(
+                        "the labels of renamed entries are not kept, because a quota has no room for both names");
+                list.read(listed, _ -> {});
+                write(list, target, effective, consumer -> list.scan(listed, entry -> {
+                    consumer.accept(entry);
+                    return true;
+                }));
+            }
         }
     }
 

@@ -3,8 +3,11 @@ package io.nokv.load.list;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.InputException;
+import io.nokv.load.labels.MovedLabels;
+import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeSource;
 import java.util.ArrayList;
@@ -36,6 +39,8 @@ public final class PathList implements TreeSource, AutoCloseable {
     private final Set<XattrName> attributeColumns = new HashSet<>();
     private final Set<String> notices = new LinkedHashSet<>();
     private final ListGaps gaps = new ListGaps();
+    private final TemporarySpace scratch;
+    private volatile @Nullable MovedLabels labels;
     private boolean hasAllXattrs;
     private boolean hasObjectKeys;
     private boolean hasUnreadRows;
@@ -49,6 +54,7 @@ public final class PathList implements TreeSource, AutoCloseable {
         this.byPath = new ExternalSorter(scratch, sortBytes);
         this.links = new HardLinks(new ExternalSorter(scratch, sortBytes), this::sort, this::place);
         this.rejects = rejects;
+        this.scratch = scratch;
     }
 
     /** Registers an input file and returns its index. The label precedes a line number in messages. */
@@ -193,6 +199,21 @@ public final class PathList implements TreeSource, AutoCloseable {
     @Override
     public boolean impliesDirectories() {
         return hasObjectKeys;
+    }
+
+    TemporarySpace scratch() {
+        return scratch;
+    }
+
+    /** Makes the deletion of labelled entries wait, because they may have moved. Null ends that. */
+    void keepLabels(@Nullable MovedLabels moved) {
+        labels = moved;
+    }
+
+    @Override
+    public Map<String, Entry> deletable(Map<String, Entry> absent) {
+        MovedLabels moved = labels;
+        return moved == null ? absent : moved.unlabelled(absent);
     }
 
     ListGaps gaps() {

@@ -2,6 +2,7 @@ package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
 import java.util.Arrays;

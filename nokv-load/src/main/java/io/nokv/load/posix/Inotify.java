@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /** A queue of the kernel's events about the entries of directories; see inotify(7). One thread at a time. */
@@ -47,7 +48,7 @@ public final class Inotify implements AutoCloseable {
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment callState = arena.allocate(LibC.CALL_STATE);
-    private final MemorySegment path = arena.allocate(Posix.MAX_PATH_BYTES + 1);
+
     private final MemorySegment buffer = arena.allocate(BUFFER_BYTES, Long.BYTES);
     private final int descriptor;
 
@@ -78,17 +79,21 @@ public final class Inotify implements AutoCloseable {
         return new PosixException(call, subject, errno, LibC.describe(errno));
     }
 
-    /** Watches a directory, and returns the number of the watch. A directory that is watched already keeps its number. */
+    /** Watches a directory, and returns the number of the watch. A directory that is watched already keeps its number. Thread-safe. */
     public int watch(byte[] directory, boolean follow) {
-        int length = Math.min(directory.length, Posix.MAX_PATH_BYTES);
-        MemorySegment.copy(directory, 0, path, ValueLayout.JAVA_BYTE, 0, length);
-        path.set(ValueLayout.JAVA_BYTE, length, (byte) 0);
-        int watch = (int) call(() -> (int) LibC.INOTIFY_ADD_WATCH.invokeExact(callState, descriptor, path,
-                MASK | (follow ? 0 : DONT_FOLLOW)));
-        if (watch < 0) {
-            throw failure("inotify_add_watch", NameEscapes.escape(directory));
+        try (Arena own = Arena.ofConfined()) {
+            MemorySegment state = own.allocate(LibC.CALL_STATE);
+            MemorySegment path = own.allocateFrom(ValueLayout.JAVA_BYTE,
+                    Arrays.copyOf(directory, directory.length + 1));
+            int watch = (int) call(() -> (int) LibC.INOTIFY_ADD_WATCH.invokeExact(state, descriptor, path,
+                    MASK | (follow ? 0 : DONT_FOLLOW)));
+            if (watch < 0) {
+                int errno = LibC.errno(state);
+                throw new PosixException("inotify_add_watch", NameEscapes.escape(directory), errno,
+                        LibC.describe(errno));
+            }
+            return watch;
         }
-        return watch;
     }
 
     /** Ends a watch, unless the kernel has ended it already. */

@@ -37,6 +37,8 @@ final class LibC {
             FunctionDescriptor.of(LONG, ADDRESS, ADDRESS, LONG));
     static final MethodHandle LGETXATTR = withErrno("lgetxattr",
             FunctionDescriptor.of(LONG, ADDRESS, ADDRESS, ADDRESS, LONG));
+    static final MethodHandle NAME_TO_HANDLE_AT = withErrno("name_to_handle_at",
+            FunctionDescriptor.of(INT, INT, ADDRESS, ADDRESS, ADDRESS, INT));
     static final MethodHandle READ = withErrno("read", FunctionDescriptor.of(LONG, INT, ADDRESS, LONG));
     static final MethodHandle INOTIFY_INIT = withErrno("inotify_init1", FunctionDescriptor.of(INT, INT));
     static final MethodHandle INOTIFY_ADD_WATCH = withErrno("inotify_add_watch",

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,9 @@ public final class Posix implements AutoCloseable {
     private static final int DT_DIRECTORY = 4;
     private static final int DIRENT_LENGTH_OFFSET = 16;
     private static final int STATX_BYTES = 256;
+    /** The sizes of the two parts of {@code struct file_handle}. */
+    private static final int HANDLE_HEADER_BYTES = 8;
+    private static final int MAX_HANDLE_BYTES = 128;
 
     /** The longest value of an extended attribute, and list of names, that Linux has. */
     private static final int XATTR_BYTES = 64 << 10;
@@ -74,6 +79,8 @@ public final class Posix implements AutoCloseable {
     private MemorySegment xattrName;
 
     private final Consumer<byte[]> beforeStatus;
+    private final AtomicLong calls = new AtomicLong();
+    private volatile boolean isSorting;
 
     private Posix(Consumer<byte[]> beforeStatus) {
         this.beforeStatus = beforeStatus;
@@ -94,6 +101,11 @@ public final class Posix implements AutoCloseable {
                             + architecture);
         }
         return new Posix(beforeStatus);
+    }
+
+    /** Returns a number that changes as long as the owning thread makes progress. Any thread may call it. */
+    public long progress() {
+        return isSorting ? calls.incrementAndGet() : calls.get();
     }
 
     private interface NameSink {
@@ -128,7 +140,9 @@ public final class Posix implements AutoCloseable {
             if (bytes[0] > maxBytes) {
                 return null;
             }
+            isSorting = true;
             names.sort(Arrays::compareUnsigned);
+            isSorting = false;
             return names;
         }
 
@@ -166,6 +180,7 @@ public final class Posix implements AutoCloseable {
 
         /** Fills the buffer with {@code struct dirent64} records; returns how many bytes, 0 at the end. */
         private long read() {
+            calls.incrementAndGet();
             try {
                 long filled = (long) LibC.GETDENTS.invokeExact(callState, descriptor, entries, entries.byteSize());
                 if (filled < 0) {
@@ -245,6 +260,23 @@ public final class Posix implements AutoCloseable {
             } catch (Throwable e) {
                 throw rethrow(e);
             }
+        }
+
+        /** Returns a hash of an entry's file handle, or 0 if the file system gives none. Unlike an inode number, a handle is not reused. */
+        public long handleHash(byte[] entry) {
+            put(entry);
+            entries.set(ValueLayout.JAVA_INT, 0, MAX_HANDLE_BYTES);
+            try {
+                if ((int) LibC.NAME_TO_HANDLE_AT.invokeExact(callState, descriptor, path, entries, status, 0) != 0) {
+                    return 0;
+                }
+            } catch (Throwable e) {
+                throw rethrow(e);
+            }
+            return UUID.nameUUIDFromBytes(
+                    entries.asSlice(0, (long) HANDLE_HEADER_BYTES + entries.get(ValueLayout.JAVA_INT, 0))
+                            .toArray(ValueLayout.JAVA_BYTE))
+                    .getLeastSignificantBits();
         }
 
         private void prepareXattrs(byte[] entry) {
@@ -398,6 +430,7 @@ public final class Posix implements AutoCloseable {
     }
 
     private void put(byte[] name) {
+        calls.incrementAndGet();
         if (name.length >= MAX_PATH_BYTES) {
             throw new PosixException("path", NameEscapes.escape(Arrays.copyOf(name, 64)) + "...",
                     PosixException.ENAMETOOLONG,

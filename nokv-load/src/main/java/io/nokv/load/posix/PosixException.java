@@ -22,6 +22,8 @@ public final class PosixException extends RuntimeException {
     public static final int ENODATA = 61;
     /** The file system has no extended attributes. */
     public static final int ENOTSUP = 95;
+    /** The call has not returned. */
+    public static final int ETIMEDOUT = 110;
     /** Stale file handle. */
     public static final int ESTALE = 116;
 
@@ -30,6 +32,11 @@ public final class PosixException extends RuntimeException {
     PosixException(String call, String path, int errno, String reason) {
         super(path + ": " + reason + " (" + call + ")");
         this.errno = errno;
+    }
+
+    /** Returns the failure of a call that was given up, or not made, because the file system at {@code path} hangs. */
+    public static PosixException hung(String path) {
+        return new PosixException("timeout", path, ETIMEDOUT, "the file system does not respond");
     }
 
     public int errno() {

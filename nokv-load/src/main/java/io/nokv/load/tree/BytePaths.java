@@ -41,6 +41,12 @@ public final class BytePaths {
         }
     }
 
+    /** Returns whether a path is at or below another one. */
+    public static boolean isWithin(String path, String tree) {
+        return tree.isEmpty()
+                || (path.startsWith(tree) && (path.length() == tree.length() || path.charAt(tree.length()) == '/'));
+    }
+
     public static FileName name(String path) {
         return TreePaths.lastName(bytes(path));
     }

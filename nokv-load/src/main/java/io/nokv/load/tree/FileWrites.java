@@ -244,7 +244,7 @@ final class FileWrites implements Runnable {
     /** Returns false if another name of the stored inode stands for a different file of the source. */
     private boolean claim(PathEntry entry, Attributes stored) {
         return stored.isDirectory() || stored.linkCount() == 1 || entry.get(EntryField.INODE, 0) == 0
-                || context.shared().claim(stored.inode(), entry);
+                || context.shared().claim(stored, entry);
     }
 
     /** Type, target and device number cannot change. A file that is no longer a hard link must not change its former names. */

@@ -10,17 +10,21 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.Xattr;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +83,18 @@ public final class TreeEdits {
         }
     }
 
+    /** Passes the directories below a path to {@code visitor}, and enters those for which it returns true. */
+    public void scanDirectories(String path, BiPredicate<String, Entry> visitor) {
+        for (Deque<String> left = new ArrayDeque<>(List.of(path)); !left.isEmpty();) {
+            list(List.of(left.pop()), (parent, entry) -> {
+                String child = BytePaths.join(parent, entry.name().bytes());
+                if (entry.attributes().isDirectory() && visitor.test(child, entry)) {
+                    left.push(child);
+                }
+            });
+        }
+    }
+
     /** Returns one page of the keys below the top directory, in the order of S3. */
     public TreePage keys(TreeRange range) {
         return context.namespace().listSubtree(mount(), top, range, List.of(), PAGE, 0);
@@ -100,7 +116,8 @@ public final class TreeEdits {
         List<List<Xattr>> labels = new ArrayList<>();
         entries.forEach(
                 entry -> labels
-                        .add(ImportedXattrs.labels(xattrs.getOrDefault(entry.inode(), Collections.emptyList()))));
+                        .add(ImportedXattrs.labels(xattrs.getOrDefault(entry.inode(), Collections.emptyList())).stream()
+                                .filter(label -> !context.source().managedXattrs().contains(label.name())).toList()));
         return labels;
     }
 
@@ -202,6 +219,19 @@ public final class TreeEdits {
                 steps.forEach(step -> commitWhatExists(List.of(step)));
             }
         }
+    }
+
+    /** Stores the states of those paths that are stored as directories. */
+    public void setScanStates(Map<String, SourceFacts.ScanState> states) {
+        Refreshes refreshes = new Refreshes(context);
+        find(states.keySet()).forEach((path, stored) -> {
+            PathEntry entry = new PathEntry();
+            entry.scanState = states.get(path);
+            if (stored.attributes().isDirectory()) {
+                refreshes.add(stored.attributes(), entry);
+            }
+        });
+        refreshes.commit();
     }
 
     /** Commits steps as one transaction. */

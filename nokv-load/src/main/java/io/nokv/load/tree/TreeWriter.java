@@ -212,7 +212,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         }
         dispatch();
         Tasks.await(previous);
-        context.shared().restoreCtimes(context.newPlanner());
+        context.shared().restoreCtimes(context);
         directories.setQuotas();
         return top.entry;
     }

@@ -65,7 +65,8 @@ class BucketRoundsTest {
                 new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
         hints.setOpen(true);
         lease = new SourceLease(change -> namespace.sources().change(MOUNT, ROOT, change), claimed, hints);
-        Mirror.Context context = new Mirror.Context(namespace, target, options, hints, new Problems(), "");
+        Mirror.Context context = new Mirror.Context(namespace, target, options, hints, new Problems(), "",
+                claimed.scans(), Hints.now());
         rounds = new Rounds(
                 new BucketMirror(
                         new ObjectEntries(bucket, new S3Address("b", ""), true, false, _ -> {}),

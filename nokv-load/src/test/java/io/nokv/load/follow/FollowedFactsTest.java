@@ -90,6 +90,8 @@ class FollowedFactsTest {
     @EnumSource(names = {"IMPORT", "COMPARISON"})
     void aReadUpdatesTheAccessTimeAndNothingElse(Way way) {
         index(way, "echo 1 > used; echo 2 > unused; sync used unused; touch -a -d '400 days ago' used unused");
+        // The first comparison of a follower adds the entries to the identity map.
+        change(way, "true");
         Attributes used = tree.stat("used");
         Attributes unused = tree.stat("unused");
         tree.shell("cat used");

@@ -9,6 +9,8 @@ import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.TreePage;
@@ -16,6 +18,7 @@ import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror;
@@ -44,6 +47,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** A real tree, a namespace in memory, and a follower between them that a test starts and stops. */
 final class FollowedTree implements AutoCloseable {
@@ -52,8 +57,8 @@ final class FollowedTree implements AutoCloseable {
     static final XattrName LABEL = XattrName.of("user.label");
 
     final Path top;
-    final NamespaceUnderTest database = TestStore.KV.namespace();
-    final Namespace namespace = database.namespace();
+    final NamespaceUnderTest database;
+    final Namespace namespace;
     final Queue<String> notices = new ConcurrentLinkedQueue<>();
     Hints hints;
     /** Runs before each read of a status, in the reading thread. */
@@ -61,6 +66,14 @@ final class FollowedTree implements AutoCloseable {
     /** The number of transactions that imports and followers may still commit. Once it is negative, they are interrupted. */
     final AtomicLong remainingTransactions = new AtomicLong(Long.MAX_VALUE);
     boolean storesLocations;
+    String host = "first";
+    long hangMillis = 60_000;
+    boolean hasEvents = true;
+    int batch = 50;
+    Set<Exclusion> excluded = Set.of();
+    final AtomicLong statusCalls = new AtomicLong();
+    private final Map<String, CompletableFuture<Void>> hung = new ConcurrentHashMap<>();
+    private volatile boolean isKilled;
     /** Runs after each transaction of an import or a follower. */
     volatile Runnable afterEachTransaction = () -> {};
 
@@ -71,12 +84,18 @@ final class FollowedTree implements AutoCloseable {
 
     /** @param directory an empty directory, which gets the tree as its entry "source" */
     FollowedTree(Path directory) throws IOException {
+        this(directory, TestStore.KV.namespace());
+    }
+
+    FollowedTree(Path directory, NamespaceUnderTest database) throws IOException {
+        this.database = database;
+        namespace = database.namespace();
         top = Files.createDirectory(directory.resolve("source"));
         output = directory.resolve("output");
     }
 
     private ImportOptions options() {
-        return new ImportOptions(top.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, Set.of(), 50, 2, true,
+        return new ImportOptions(top.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, excluded, 50, 2, true,
                 false, false, storesLocations);
     }
 
@@ -99,6 +118,9 @@ final class FollowedTree implements AutoCloseable {
     private Namespace interruptible() {
         return (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
                 (_, method, arguments) -> {
+                    if (isKilled) {
+                        throw new NamespaceException(Reason.NOT_PERMITTED, "killed");
+                    }
                     if (method.getName().equals("transact") && remainingTransactions.decrementAndGet() < 0) {
                         throw new CancellationException();
                     }
@@ -116,6 +138,8 @@ final class FollowedTree implements AutoCloseable {
 
     private Posix openPosix() {
         return Posix.open(name -> {
+            statusCalls.incrementAndGet();
+            hung.getOrDefault(BytePaths.of(name), CompletableFuture.completedFuture(null)).join();
             beforeEachStatus.run();
             Runnable action = beforeStatus.remove(BytePaths.of(name));
             if (action != null) {
@@ -144,11 +168,47 @@ final class FollowedTree implements AutoCloseable {
         database.clock.passMillis(10);
         hints = new Hints();
         follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
-                new Follower.Settings(MOUNT, "/", "file://" + top, watching == Watching.NONE ? "stdin" : "inotify", "f",
-                        3_600_000, 600_000, new LoadOptions(true, true, false, 50, 2)),
-                context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(), this::openPosix),
+                new Follower.Settings(MOUNT, "/", "file://" + top,
+                        !hasEvents ? Follower.NO_EVENTS : watching == Watching.NONE ? "stdin" : "inotify", "f",
+                        3_600_000, 600_000, new LoadOptions(true, true, false, batch, 2)),
+                context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(),
+                        new LocalMirror.Host(host, this::openPosix, hangMillis)),
                 hints, notices::add);
         end = CompletableFuture.runAsync(follower, work -> Thread.ofPlatform().start(work));
+    }
+
+    /** Blocks each read of the status of this name, as a hung mount does, until {@link #recover}. */
+    void hang(String name) {
+        hung.put(name, new CompletableFuture<>());
+    }
+
+    void recover() {
+        hung.values().forEach(call -> call.complete(null));
+    }
+
+    /** Cuts the follower off from the database once a condition holds at a read or a commit, or once {@code begin}'s request is answered. It sends no last report. */
+    void killWhen(BooleanSupplier isDue, LongSupplier begin) {
+        beforeEachStatus = () -> {
+            if (isDue.getAsBoolean()) {
+                isKilled = true;
+            }
+        };
+        afterEachTransaction = beforeEachStatus;
+        long request = begin.getAsLong();
+        Await.until("the kill", () -> isKilled || state().isAnswered(request, true));
+        isKilled = true;
+        follower.stop();
+        end.handle((_, _) -> true).orTimeout(1, TimeUnit.MINUTES).join();
+        follower = null;
+        beforeEachStatus = () -> {};
+        afterEachTransaction = beforeEachStatus;
+        isKilled = false;
+    }
+
+    long request(String path, boolean isComplete) {
+        state();
+        return namespace.sources().change(MOUNT, stat(path).inode(), new SourceChange.Request(isComplete)).requests()
+                .last();
     }
 
     void stop() {
@@ -165,12 +225,15 @@ final class FollowedTree implements AutoCloseable {
 
     /** Waits as wait_for_source does, and returns why the wait fails, or null. */
     String obstacle(boolean isComplete) {
-        state();
-        long request = namespace.sources().change(MOUNT, ROOT, new SourceChange.Request(isComplete)).requests().last();
+        return obstacle("", isComplete);
+    }
+
+    String obstacle(String path, boolean isComplete) {
+        long request = request(path, isComplete);
         return Await.value("the follower's answer", this::state, now -> {
             end.getNow(null);
             return now.isAnswered(request, isComplete);
-        }).obstacle(request, isComplete, "");
+        }).obstacle(request, isComplete, path);
     }
 
     void catchUp(boolean isComplete) {
@@ -249,6 +312,7 @@ final class FollowedTree implements AutoCloseable {
     @Override
     public void close() {
         try (database) {
+            recover();
             stop();
         }
     }

@@ -32,6 +32,7 @@ import io.nokv.load.directory.LocalMirror;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.directory.TreeImport;
 import io.nokv.load.posix.OddTree;
+import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.TargetDirectory;
@@ -116,7 +117,9 @@ class LocalFollowTest {
         Follower follower = new Follower(namespace, target,
                 new Follower.Settings(MOUNT, "/", "file://" + source, events, "f" + followers.size(), 3_600_000,
                         LEASE_MILLIS, new LoadOptions(true, deletes, false, 50, 2)),
-                context -> new LocalMirror(options(MOUNT), watching, context, LocalFile.temporarySpace()), hints,
+                context -> new LocalMirror(options(MOUNT), watching, context, LocalFile.temporarySpace(),
+                        new LocalMirror.Host("host", Posix::open, 60_000)),
+                hints,
                 notices::add);
         followers.add(new Running(follower, hints,
                 CompletableFuture.runAsync(follower, work -> Thread.ofPlatform().start(work))));

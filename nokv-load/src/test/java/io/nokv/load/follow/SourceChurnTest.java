@@ -8,6 +8,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +17,7 @@ import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.testing.Await;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -39,6 +41,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,11 @@ class SourceChurnTest {
     @Test
     void changesDuringAComparisonLeaveLabelsOnTheirFiles() {
         check(() -> runDuringComparisons(Integer.getInteger("nokv.rounds", Tier.size(12, 70))));
+    }
+
+    @Test
+    void standbysSurviveKillsAndBadMountsWithoutEvents() {
+        check(() -> runWithFaults(Integer.getInteger("nokv.rounds", Tier.size(8, 40))));
     }
 
     private void check(Churn churn) {
@@ -144,6 +152,66 @@ class SourceChurnTest {
             tree.stop();
             tree.run("umount -l " + MOUNT_POINT);
         }
+    }
+
+    private void runWithFaults(int rounds) throws IOException {
+        tree.shell("mkdir ../data a b " + MOUNT_POINT + "; touch ../data/f a/f a/g b/f f g");
+        tree.hasEvents = false;
+        tree.hangMillis = 1_000;
+        tree.batch = 4;
+        try {
+            changeMount(true);
+            tree.follow(Watching.NONE);
+            for (int round = 0; round < rounds; round++) {
+                history.clear();
+                busy.clear();
+                addLabels();
+                history.add("round " + round);
+                List<String> directories = tree.items().keySet().stream().filter(path -> tree.stat(path).isDirectory())
+                        .toList();
+                String subtree = directories.get(random.nextInt(directories.size()));
+                AtomicInteger steps = new AtomicInteger(random.nextInt(3 * tree.items().size()));
+                for (int i = 0; i < CHANGES_PER_ROUND; i++) {
+                    change();
+                }
+                if (random.nextBoolean()) {
+                    history.add("wait for " + subtree);
+                    assertNull(tree.obstacle(subtree, true));
+                }
+                if (round % 8 == 3) {
+                    tree.hang(MOUNT_POINT);
+                    assertNotNull(tree.obstacle(true));
+                    tree.recover();
+                } else {
+                    history.add("kill after " + steps);
+                    tree.killWhen(() -> steps.decrementAndGet() < 0, () -> tree.request("", true));
+                    takeOver(isMounted && round % 4 == 1);
+                }
+                Await.until("a complete comparison", () -> tree.obstacle(true) == null);
+                compareWithFind();
+            }
+            compareUsageAndAccessTimes();
+            assertEquals(List.of(), Fsck.findings(tree.database.runner.latest(), 10));
+        } finally {
+            tree.recover();
+            tree.stop();
+            tree.run("umount -l " + MOUNT_POINT);
+        }
+    }
+
+    private void takeOver(boolean lacksMount) {
+        tree.host = "host " + names++;
+        if (lacksMount) {
+            List<String> mounted = tree.items().keySet().stream().filter(path -> isAtOrBelow(path, MOUNT_POINT))
+                    .toList();
+            tree.shell("umount -l " + MOUNT_POINT);
+            tree.start(Watching.NONE);
+            assertNotNull(tree.obstacle(true));
+            assertTrue(tree.items().keySet().containsAll(mounted));
+            tree.stop();
+            tree.shell("mount --bind ../data " + MOUNT_POINT);
+        }
+        tree.start(Watching.NONE);
     }
 
     private void runDuringComparisons(int rounds) throws IOException {

@@ -16,6 +16,7 @@ import io.nokv.load.follow.Follower;
 import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.LineEvents;
 import io.nokv.load.follow.Mirror;
+import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.server.cli.support.ExitCode;
@@ -39,6 +40,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         String path) {
     /** A follower that is killed is replaced after this time. A longer pause of a live one costs only a comparison, because its writes are fenced. */
     private static final long LEASE_MILLIS = 5_000;
+    private static final long HANG_MILLIS = 5_000;
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
     /** The file systems whose changes all pass through this machine's kernel. */
     private static final String LOCAL_TYPES = "ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|tmpfs|overlay";
@@ -54,7 +56,8 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         }
         String prefix = (BytePaths.of(source.source()) + "/").replaceAll("/(\\.?/)+", "/");
         return run("file://" + NameEscapes.escape(BytePaths.bytes(prefix)), prefix, events, new Hints(),
-                context -> new LocalMirror(source, watching, context, write.scratch()));
+                context -> new LocalMirror(source, watching, context, write.scratch(),
+                        new LocalMirror.Host(hostName(), Posix::open, HANG_MILLIS)));
     }
 
     private static boolean isLocal(String directory) {
@@ -120,14 +123,16 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
 
     /** Containers may share their host name and process id, so the name has a random part. */
     private static String name() {
-        String host;
-        try {
-            host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException _) {
-            host = "unknown";
-        }
-        return host + ":" + ProcessHandle.current().pid() + ":"
+        return hostName() + ":" + ProcessHandle.current().pid() + ":"
                 + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    }
+
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException _) {
+            return "unknown";
+        }
     }
 
     private void notice(String text) {

@@ -1,4 +1,4 @@
-package io.nokv.load.list;
+package io.nokv.load.tree;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;

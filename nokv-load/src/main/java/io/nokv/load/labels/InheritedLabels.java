@@ -1,4 +1,4 @@
-package io.nokv.load.directory;
+package io.nokv.load.labels;
 
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Attributes;

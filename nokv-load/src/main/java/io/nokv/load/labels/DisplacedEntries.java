@@ -1,4 +1,4 @@
-package io.nokv.load.directory;
+package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * source's own entry of that name prevents this, the chunks that must not be lost are attributes of the top directory. A log without its first chunk is
  * obsolete. Thread-safe: the logs of a tree share their directory, so they all lock the tree's {@link TreeEdits}.
  */
-final class DisplacedEntries {
+public final class DisplacedEntries {
     static final String PATH = ".nokv-displaced";
 
     private static final XattrName CHUNK = XattrName.of("nokv.displaced");
@@ -61,12 +62,15 @@ final class DisplacedEntries {
     }
 
     /** Returns whether a stored entry is the directory of the logs, and not an entry of that name that came from the source. */
-    static boolean isDirectory(String path, Entry stored) {
+    public static boolean isDirectory(String path, Entry stored) {
         return path.equals(PATH) && stored.attributes().isDirectory() && stored.attributes().facts().inode() == 0;
     }
 
-    String id() {
-        return id;
+    /** Returns the names of this log and of those that it has taken over. */
+    List<String> ids() {
+        synchronized (edits) {
+            return Stream.concat(Stream.of(id), names.stream().map(DisplacedEntries::logOf)).toList();
+        }
     }
 
     private @Nullable Entry findDirectory() {

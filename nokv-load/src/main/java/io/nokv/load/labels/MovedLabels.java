@@ -1,4 +1,4 @@
-package io.nokv.load.directory;
+package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
@@ -9,19 +9,20 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.load.directory.LabelChanges.Kind;
-import io.nokv.load.list.ExternalSorter;
+import io.nokv.load.labels.LabelChanges.Kind;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
+import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +41,12 @@ import org.jspecify.annotations.Nullable;
  * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, and the other departures are
  * logged in {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
  */
-final class MovedLabels implements AutoCloseable {
+public final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
     private static final int BATCH = 1_000;
     private static final int BATCH_BYTES = 1 << 20;
+    /** The last byte of the key of an identified departure that has come from the log. */
+    private static final byte REPLAYED = 2;
     private static final int FILTER_BITS = 1 << 22;
     private static final Displacement[] DISPLACEMENTS = Displacement.values();
     private static final FileIdentity[] IDENTITIES = FileIdentity.values();
@@ -80,6 +84,12 @@ final class MovedLabels implements AutoCloseable {
     private final ExternalSorter identified;
     private final ExternalSorter unidentified;
     private final ExternalSorter kept;
+    /** The identities of the departures, for the search in {@link #map}. */
+    private final ExternalSorter wanted;
+    private final @Nullable IdentityMap map;
+    private boolean ignoresIdentities;
+    /** Whether a departure has not come from the log. */
+    private boolean hasNewDepartures;
     private final LabelChanges changes;
     private final InheritedLabels inherited = new InheritedLabels();
     private final DisplacedEntries displaced;
@@ -101,10 +111,14 @@ final class MovedLabels implements AutoCloseable {
     private boolean hasMatched;
 
     /**
-     * @param version a version from before the first write; 0 if {@link #moveLabels} is given only entries that have just arrived
+     * @param version a version from before the first write
+     * @param map null if the arrivals must be found by a scan of the stored tree
      * @param unsettled the open instances for the same tree, which include this one until it is closed
      */
-    MovedLabels(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled) {
+    public MovedLabels(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled,
+            @Nullable IdentityMap map) {
+        this.map = map;
+        this.wanted = new ExternalSorter(scratch, SORT_BYTES);
         this.edits = edits;
         this.displaced = new DisplacedEntries(edits);
         this.unsettled = unsettled;
@@ -116,9 +130,17 @@ final class MovedLabels implements AutoCloseable {
         unsettled.add(this);
     }
 
-    /** Returns an instance for the comparison of a whole tree. It takes over the displaced entries of an interrupted one. */
-    static MovedLabels ofComparison(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled) {
-        MovedLabels labels = new MovedLabels(edits, version, scratch, unsettled);
+    /** Returns an instance for a listing, whose new entries have no identities. */
+    public static MovedLabels ofListing(TreeEdits edits, long version, TemporarySpace scratch) {
+        MovedLabels labels = new MovedLabels(edits, version, scratch, new HashSet<>(), null);
+        labels.ignoresIdentities = true;
+        return labels;
+    }
+
+    /** Returns an instance for a comparison. It takes over the logs that earlier ones have left. */
+    public static MovedLabels ofComparison(TreeEdits edits, long version, TemporarySpace scratch,
+            Set<MovedLabels> unsettled, @Nullable IdentityMap map) {
+        MovedLabels labels = new MovedLabels(edits, version, scratch, unsettled, map);
         try {
             labels.resume();
             return labels;
@@ -130,27 +152,33 @@ final class MovedLabels implements AutoCloseable {
 
     private synchronized void resume() {
         if (canScan()) {
-            displaced.resume(unsettled.stream().map(open -> open.displaced.id()).collect(Collectors.toSet()),
+            displaced.resume(
+                    unsettled.stream().flatMap(open -> open.displaced.ids().stream()).collect(Collectors.toSet()),
                     this::replay);
         }
     }
 
     /** Writes a departure to the log. */
-    @SuppressWarnings("EnumOrdinal") // The documentation of the enum fixes its order.
     private void log(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how, long heir) {
-        // After an interruption the whole tree is searched, so the departure of an event needs a limit too.
-        long millis = startMillis == 0 && how != null ? millisOf(of.version()) : earliestArrival(of, how);
         FileIdentity identity = FileIdentity.of(of);
-        ByteWriter out = new ByteWriter().u8(identity.ordinal()).u64(of.facts().inode()).u64(of.facts().birthNs());
-        ByteWriter key = keyOf(identity, of, Role.DEPARTURE, path);
-        out.bytes(Arrays.copyOf(key.array(), key.size()));
-        write(candidate(of, Role.DEPARTURE, how, millis, heir, path, labels), out);
+        byte[] record = logRecord(keyOf(identity, of, Role.DEPARTURE, path).toBytes(),
+                candidate(of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels));
         if (how == null || how == Displacement.DELETED) {
             hasDeleted = true;
-            displaced.addRequired(out.toBytes());
+            displaced.addRequired(record);
         } else {
-            displaced.add(out.toBytes());
+            displaced.add(record);
         }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The documentation of the enum fixes its order.
+    private static byte[] logRecord(byte[] key, Candidate departure) {
+        FileIdentity identity = FileIdentity.ofKey(key);
+        ByteReader numbers = new ByteReader(key, FileIdentity.INODE_OFFSET, 2 * Long.BYTES);
+        ByteWriter out = new ByteWriter().u8(identity.ordinal()).u64(numbers.u64())
+                .u64(identity == FileIdentity.BIRTH ? numbers.u64() : 0).bytes(key);
+        write(departure, out);
+        return out.toBytes();
     }
 
     /** Records a departure from the log of an interrupted instance. */
@@ -160,6 +188,9 @@ final class MovedLabels implements AutoCloseable {
         long sourceInode = in.u64();
         long birthNs = in.u64();
         Candidate logged = decode(in.bytes(), in);
+        if (identity != FileIdentity.ATTRIBUTES) {
+            logged.key[FileIdentity.KEY_BYTES] = REPLAYED;
+        }
         long heir = logged.heir;
         if (heir == 0) {
             Entry successor = edits.find(List.of(logged.path)).get(logged.path);
@@ -173,15 +204,17 @@ final class MovedLabels implements AutoCloseable {
         if (identity == FileIdentity.ATTRIBUTES) {
             earliestMillis = Math.min(earliestMillis, logged.millis);
         } else {
-            sourceInodes.set(filterBit(sourceInode));
-            if (logged.how == Displacement.INHERITED) {
+            want(sourceInode, birthNs);
+            if (logged.role == Role.SECOND_DEPARTURE) {
+                inherited.contest(logged.inode);
+            } else if (logged.how == Displacement.INHERITED) {
                 inherited.add(heir, sourceInode, birthNs, logged.labels);
             }
         }
     }
 
     /** Makes the log durable. Call it before each transaction that may overwrite or delete a displaced entry. */
-    void flush() {
+    public void flush() {
         displaced.flush();
     }
 
@@ -190,7 +223,7 @@ final class MovedLabels implements AutoCloseable {
     }
 
     /** Records absent entries, and returns those that have no label on or below them. The others are kept for {@link #removeKept}. */
-    synchronized Map<String, Entry> unlabelled(Map<String, Entry> absent) {
+    public synchronized Map<String, Entry> unlabelled(Map<String, Entry> absent) {
         if (absent.isEmpty() || !canScan()) {
             return absent;
         }
@@ -224,7 +257,7 @@ final class MovedLabels implements AutoCloseable {
      *
      * @param mayHaveMoved false if labels that stay at the path need no record in the log
      */
-    synchronized void displace(String path, Entry stored, List<Xattr> labels, Displacement how, long heir,
+    public synchronized void displace(String path, Entry stored, List<Xattr> labels, Displacement how, long heir,
             boolean mayHaveMoved) {
         if (!canScan()) {
             return;
@@ -244,14 +277,14 @@ final class MovedLabels implements AutoCloseable {
     }
 
     /** Records that another instance has moved labels to an inode. */
-    synchronized void protect(long inode, List<Xattr> labels) {
+    public synchronized void protect(long inode, List<Xattr> labels) {
         if (!hasMatched && !identities.isEmpty()) {
             changes.add(inode, Kind.PROTECT, labels);
         }
     }
 
     /** Returns false once {@link #moveLabels} has been called. */
-    synchronized boolean acceptsDepartures() {
+    public synchronized boolean acceptsDepartures() {
         return !isEnding;
     }
 
@@ -291,11 +324,15 @@ final class MovedLabels implements AutoCloseable {
         return isLabelled[0];
     }
 
+    private FileIdentity identityOf(Attributes stored) {
+        return ignoresIdentities ? FileIdentity.ATTRIBUTES : FileIdentity.of(stored);
+    }
+
     /** Returns the earliest time at which an arrival of a departing entry may have been stored. */
     private long earliestArrival(Attributes of, @Nullable Displacement how) {
         long stored = millisOf(of.version());
-        if (FileIdentity.of(of) == FileIdentity.ATTRIBUTES) {
-            return startMillis == 0 ? stored : Math.min(startMillis, stored);
+        if (identityOf(of) == FileIdentity.ATTRIBUTES) {
+            return Math.min(startMillis, stored);
         }
         // A snapshot of the file system has the same identities, and must not take the labels of a file that is saved.
         return how == null ? 0 : how == Displacement.DELETED ? Math.min(startMillis, stored) : startMillis;
@@ -307,15 +344,16 @@ final class MovedLabels implements AutoCloseable {
         List<Xattr> labels = new ArrayList<>(stored);
         if (!labels.isEmpty()) {
             unsettled.forEach(instance -> labels.removeAll(instance.takeInherited(path, of, stored, how, heir)));
+            hasNewDepartures = true;
         }
-        FileIdentity identity = FileIdentity.of(of);
+        FileIdentity identity = identityOf(of);
         if (identity == FileIdentity.ATTRIBUTES) {
             long millis = earliestArrival(of, how);
             add(identity, of, Role.DEPARTURE, how, millis, heir, path, labels);
             earliestMillis = labels.isEmpty() ? earliestMillis : Math.min(earliestMillis, millis);
         } else if (!labels.isEmpty()) {
             add(identity, of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels);
-            sourceInodes.set(filterBit(of.facts().inode()));
+            want(of.facts().inode(), of.facts().birthNs());
             if (how == Displacement.INHERITED) {
                 inherited.add(heir, of.facts().inode(), of.facts().birthNs(), labels);
             }
@@ -338,11 +376,17 @@ final class MovedLabels implements AutoCloseable {
         List<Xattr> labels = inherited.of(of, stored);
         FileIdentity identity = FileIdentity.of(of);
         if (!labels.isEmpty() && !isEnding && identity != FileIdentity.ATTRIBUTES && inherited.contest(of.inode())) {
+            hasNewDepartures = true;
             add(identity, of, Role.SECOND_DEPARTURE, how, how == null ? 0 : startMillis, heir, path, labels);
-            sourceInodes.set(filterBit(of.facts().inode()));
+            want(of.facts().inode(), of.facts().birthNs());
             identities.add(identity);
         }
         return labels;
+    }
+
+    private void want(long sourceInode, long birthNs) {
+        sourceInodes.set(filterBit(sourceInode));
+        wanted.add(new ByteWriter().u64(sourceInode).u64(birthNs).toBytes(), 2 * Long.BYTES, 2 * Long.BYTES);
     }
 
     private static int filterBit(long sourceInode) {
@@ -362,7 +406,7 @@ final class MovedLabels implements AutoCloseable {
                 }
             } else if (created >= earliestMillis) {
                 addArrival(identity, of, created, path);
-            } else if (startMillis != 0 && changed > startMillis) {
+            } else if (changed > startMillis) {
                 // A labelled file may have been moved over this one.
                 addArrival(identity, of, changed, path);
             }
@@ -421,30 +465,28 @@ final class MovedLabels implements AutoCloseable {
     }
 
     /** Returns whether an absent entry is kept for its labels. */
-    synchronized boolean keepsAny() {
+    public synchronized boolean keepsAny() {
         return keepsAny;
     }
 
     /** Returns whether a labelled entry has departed. */
-    synchronized boolean hasDepartures() {
+    public synchronized boolean hasDepartures() {
         return !identities.isEmpty();
     }
 
     /**
      * Moves the labels of all departures. After a failure it can be called again.
      *
-     * @param roots the directories below which the arrivals are
-     * @param further other paths that may be arrivals, with their source inodes
      * @param received is called with each inode that has received labels
      */
-    synchronized void moveLabels(Collection<String> roots, Map<String, Long> further,
+    public synchronized void moveLabels(
             @Nullable BiConsumer<Long, List<Xattr>> received) {
         isEnding = true;
         if (identities.isEmpty()) {
             return;
         }
         if (!hasScanned) {
-            scan(roots, further);
+            findArrivals();
             hasScanned = true;
         }
         if (!hasMatched) {
@@ -456,20 +498,66 @@ final class MovedLabels implements AutoCloseable {
         changes.commit(received == null ? (_, _) -> {} : received);
     }
 
-    private void scan(Collection<String> roots, Map<String, Long> further) {
-        Map<String, Entry> stored = edits.find(roots);
-        for (String root : roots) {
-            if (edits.directory(stored, root) != 0) {
-                edits.scan(edits.directory(stored, root),
-                        page -> page.forEach(item -> addArrival(pathOf(root, item), item.entry().attributes())));
-            }
+    private void findArrivals() {
+        IdentityMap known = map;
+        if (known == null || identities.contains(FileIdentity.ATTRIBUTES)) {
+            edits.scan(edits.directory(Map.of(), ""),
+                    page -> page.forEach(item -> addArrival(pathOf("", item), item.entry().attributes())));
+            return;
         }
-        further.entrySet().stream().filter(path -> sourceInodes.get(filterBit(path.getValue()))).map(Map.Entry::getKey)
-                .gather(Gatherers.windowFixed(BATCH)).forEach(paths -> {
-                    Map<String, Entry> found = edits.find(paths);
-                    found.keySet().retainAll(Set.copyOf(paths));
-                    found.forEach((path, entry) -> addArrival(path, entry.attributes()));
-                });
+        ExternalSorter.Cursor cursor = wanted.cursor();
+        Stream.generate(() -> cursor).takeWhile(ExternalSorter.Cursor::next).map(at -> new ByteReader(at.key()))
+                .map(in -> new Sources.Identity(in.u64(), in.u64())).gather(Gatherers.windowFixed(BATCH))
+                .forEach(some -> known.find(some, (_, match) -> {
+                    if (!match.isTrashed()) {
+                        addArrival(match.path(), match.entry().attributes());
+                    }
+                }));
+    }
+
+    /**
+     * Leaves the departures without an arrival in the log, because their files may be in a part of the source that was not read. Call it after
+     * {@link #moveLabels}, instead of {@link #removeLog}.
+     *
+     * @param keepsEarlier false if the whole source has been read since the logged departures, which then end
+     * @return false if the log has no room, so that the kept entries must stay
+     */
+    public synchronized boolean postpone(boolean keepsEarlier) {
+        boolean[] isOutdated = {!keepsEarlier || hasNewDepartures || identities.isEmpty()};
+        forEachDeparture((departure, arrivals) -> isOutdated[0] |= isSettled(departure, arrivals));
+        if (!isOutdated[0]) {
+            return true;
+        }
+        DisplacedEntries next = new DisplacedEntries(edits);
+        try {
+            forEachDeparture((departure, arrivals) -> {
+                if (!isSettled(departure, arrivals)
+                        && (keepsEarlier || departure.key[FileIdentity.KEY_BYTES] != REPLAYED)) {
+                    next.addRequired(logRecord(departure.key, departure));
+                }
+            });
+            for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
+                Candidate candidate = decode(cursor);
+                if (keepsEarlier && !candidate.labels.isEmpty()) {
+                    next.addRequired(logRecord(candidate.key, candidate));
+                }
+            }
+            next.flushRequired();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.TOO_LARGE) {
+                throw e;
+            }
+            next.remove();
+            return false;
+        }
+        displaced.remove();
+        return true;
+    }
+
+    private boolean isSettled(Candidate departure, List<Candidate> arrivals) {
+        return (departure.role == Role.SECOND_DEPARTURE && inherited.isClaimed(departure.inode))
+                || arrivals.stream().anyMatch(arrival -> hasMovedTo(departure, arrival)
+                        || (departure.how != null && arrival.inode == departure.heir));
     }
 
     private void matchIdentified() {
@@ -612,7 +700,7 @@ final class MovedLabels implements AutoCloseable {
     }
 
     /** Passes the paths of the kept entries to {@code remove}, in batches. Call it after {@link #moveLabels}. It holds no lock meanwhile. */
-    void removeKept(Consumer<List<String>> remove) {
+    public void removeKept(Consumer<List<String>> remove) {
         List<String> paths = new ArrayList<>();
         for (ExternalSorter.Cursor cursor = kept.cursor(); cursor.next();) {
             paths.add(BytePaths.of(cursor.key()));
@@ -631,7 +719,7 @@ final class MovedLabels implements AutoCloseable {
      *
      * @param isComplete false if arrivals may be missing; a log with the labels of deleted entries then stays for the next comparison
      */
-    synchronized void removeLog(boolean isComplete) {
+    public synchronized void removeLog(boolean isComplete) {
         if (isComplete || !hasDeleted) {
             displaced.remove();
         }
@@ -645,6 +733,7 @@ final class MovedLabels implements AutoCloseable {
         identified.close();
         unidentified.close();
         kept.close();
+        wanted.close();
         changes.close();
     }
 }

@@ -1,4 +1,4 @@
-package io.nokv.load.list;
+package io.nokv.load.tree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,14 +1,15 @@
-package io.nokv.load.directory;
+package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.load.posix.FileStatus;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The evidence by which a stored entry is recognized as a file of the source. The constants are in the order of their strength, which is stored. */
-enum FileIdentity {
+public enum FileIdentity {
     /** The inode number and the birth time. The number alone is not enough, because file systems reuse it. */
     BIRTH(1),
     /** The inode number and the attributes, on a file system without birth times. */
@@ -16,6 +17,7 @@ enum FileIdentity {
     /** The attributes alone, for an entry that an earlier release or a listing has written. */
     ATTRIBUTES(3);
 
+    static final int INODE_OFFSET = 2;
     static final int KEY_BYTES = 2 + 3 * Long.BYTES + 3 * Integer.BYTES;
     /** The suffixes under which vim, Emacs and JetBrains' editors keep the old file while they save. */
     private static final Pattern BACKUP_SUFFIX = Pattern.compile("(?:\\.~\\d+~|~|___jb_old___)\\z");
@@ -31,6 +33,10 @@ enum FileIdentity {
         return stored.facts().inode() == 0 ? ATTRIBUTES : stored.facts().birthNs() == 0 ? INODE : BIRTH;
     }
 
+    static FileIdentity ofKey(byte[] key) {
+        return Arrays.stream(values()).filter(kind -> kind.code == key[0]).findFirst().orElseThrow();
+    }
+
     /** Returns {@link #KEY_BYTES} that are equal for entries with the same evidence of this kind. */
     ByteWriter key(Attributes of) {
         ByteWriter out = new ByteWriter().u8(code).u8(of.type().code())
@@ -41,7 +47,7 @@ enum FileIdentity {
     }
 
     /** Returns whether a stored entry is known to stand for a file. */
-    static boolean isSame(Attributes stored, @Nullable FileStatus file) {
+    public static boolean isSame(Attributes stored, @Nullable FileStatus file) {
         SourceFacts facts = stored.facts();
         if (file == null || facts.inode() == 0 || facts.inode() != file.inode() || stored.type() != file.type()) {
             return false;
@@ -53,7 +59,7 @@ enum FileIdentity {
     }
 
     /** Returns the path of the file whose backup an editor would keep at {@code path}, or an empty string if it is no such name. */
-    static String originalOf(String path) {
+    public static String originalOf(String path) {
         if (!path.endsWith("~") && !path.endsWith("_")) {
             return "";
         }

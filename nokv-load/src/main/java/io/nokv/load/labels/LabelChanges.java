@@ -1,4 +1,4 @@
-package io.nokv.load.directory;
+package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
@@ -7,7 +7,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.load.list.ExternalSorter;
+import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,0 +1,62 @@
+package io.nokv.load.directory;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.load.posix.FileStatus;
+import io.nokv.load.tree.BytePaths;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ScanPartsTest {
+    private static FileStatus status(FileType type, long inode) {
+        return new FileStatus(type, 0755, 0, 0, 2, 1L << 40, 1, inode, 0, 0, 0, 0, 512, 0, false);
+    }
+
+    @Test
+    void theRecursiveSizeOfACephDirectoryIsNotStored() {
+        Predicate<XattrName> ceph = XattrName.of("ceph.dir.rbytes")::equals;
+        assertEquals(0, LocalEntries.ownSize(status(FileType.DIRECTORY, 1), ceph));
+        assertEquals(1L << 40, LocalEntries.ownSize(status(FileType.FILE, 1), ceph));
+        assertEquals(1L << 40, LocalEntries.ownSize(status(FileType.DIRECTORY, 1), _ -> false));
+    }
+
+    @Test
+    void anImportKeepsMoreFirstNamesThanItsMemoryHolds() {
+        TemporarySpace scratch = LocalFile.temporarySpace().child();
+        IntFunction<byte[]> path = i -> BytePaths.bytes("d/".repeat(1_900) + i);
+        try (FirstNames names = new FirstNames(scratch)) {
+            IntStream.range(0, 19_000).forEach(i -> assertNull(names.add(path.apply(i), status(FileType.FILE, i))));
+            assertTrue(scratch.usedBytes() > 0);
+            IntStream.range(0, 19_000)
+                    .forEach(i -> assertArrayEquals(path.apply(i), names.add(new byte[1], status(FileType.FILE, i))));
+        }
+    }
+
+    @Test
+    void aFullSetOfSubtreesCoversMoreInsteadOfForgetting() {
+        SubtreeSet set = new SubtreeSet();
+        set.add("a/f");
+        IntStream.range(0, 5_000).forEach(i -> set.add("b/c/" + i));
+        assertEquals(List.of("a/f", "b/c"), set.roots());
+    }
+
+    @Test
+    void anInvalidCheckpointIsIgnored() {
+        Function<String, Checkpoint> at = path -> new Checkpoint("host",
+                List.of(new Checkpoint.Saved("", 1, 2, 3, 4, true, new Sweep.Position(path, ""), List.of("é"))));
+        assertEquals(at.apply("a/b"), Checkpoint.decode(at.apply("a/b").encode()));
+        assertEquals(List.of(), Checkpoint.decode(at.apply("../b").encode()).comparisons());
+        assertEquals(List.of(), Checkpoint.decode(at.apply("a/b").encode().substring(0, 12)).comparisons());
+    }
+}
