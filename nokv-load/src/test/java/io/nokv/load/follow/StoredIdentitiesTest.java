@@ -249,7 +249,8 @@ class StoredIdentitiesTest {
         assertEquals(Map.of("b/f", "a/f"), tree.labels());
         assertEquals("cold", new String(
                 tree.namespace.getXattr(MOUNT, tree.stat("b/f").inode(), XattrName.of("user.tier"), 0), UTF_8));
-        tree.namespace.setQuota(MOUNT, ROOT, 150, 0);
+        // The old directory in the trash uses 100 bytes of the quota.
+        tree.namespace.setQuota(MOUNT, ROOT, 250, 0);
         load("b/g,100,5,cold\nkept,1,6,hot\n");
         assertEquals(Set.of("b", "b/g", "kept"), tree.items().keySet());
         assertTrue(tree.notices.toString().contains("no room for both names"));

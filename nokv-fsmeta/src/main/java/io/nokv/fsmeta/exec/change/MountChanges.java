@@ -216,10 +216,10 @@ public final class MountChanges {
 
     /** Returns those of the facts that every node can read. */
     SourceFacts storable(SourceFacts facts) {
-        if (facts.isEmpty() || changes.shared.runner.pendingUpgrade(6) == null) {
-            return facts;
+        if (facts.isEmpty() || changes.shared.runner.pendingUpgrade(5) != null) {
+            return SourceFacts.NONE;
         }
-        return changes.shared.runner.pendingUpgrade(5) == null ? facts.inFormat5() : SourceFacts.NONE;
+        return changes.shared.runner.pendingUpgrade(6) == null ? facts : facts.inFormat5();
     }
 
     /** The present for a time that was {@code before}. */
