@@ -16,7 +16,7 @@
 0A000 | An index on an expression, a partial index | CREATE INDEX ON manifest (lower(path))
 0A000 | An index on an expression, a partial index | CREATE INDEX ON manifest (size) WHERE size > 0
 0A000 | An index on an expression, a partial index | CREATE INDEX ON manifest USING hash (path)
-0A000 | `LOCK` in a mode above | LOCK TABLE t
+0A000 | `LOCK` of a view or a built-in table | LOCK TABLE files
 0A000 | Values of range types | SELECT tstzrange(mtime, NULL) FROM files
 
 -- PostgreSQL rejects these.

@@ -53,6 +53,7 @@ public final class IndexChanges {
                         s.written().ifNotExists(), free -> namespace.columnIndexes().create(where, free, table, keys));
                 awaitReady(namespace, where, name, scheduler, tick);
             }
+            case IndexStatement.Rename _ -> throw new AssertionError(statement);
             case IndexStatement.Drop s -> {
                 // The missing names come first, so that their error leaves the other indexes in place.
                 Map<Boolean, List<String>> byPresence = s.names().stream().distinct()

@@ -246,6 +246,15 @@ final class ConstraintsDraft {
                 : each);
     }
 
+    void renameIndex(String name, String renamed, String table) {
+        if (!isFree.test(renamed)) {
+            throw taken(renamed);
+        }
+        keys.replaceAll(key -> key.name.equalsIgnoreCase(name)
+                ? key.with(key.constraint ? requireNewConstraint(renamed, table) : renamed, each -> each)
+                : key);
+    }
+
     /** Drops the indexes and constraints that use a column. */
     void dropColumn(String column, boolean cascades) {
         dropKeys(key -> key.columns.contains(column), cascades);

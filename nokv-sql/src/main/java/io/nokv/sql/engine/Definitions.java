@@ -230,6 +230,12 @@ final class Definitions {
     /** Executes CREATE INDEX or DROP INDEX if it concerns a user's table, and returns whether it did. */
     boolean apply(IndexStatement statement) {
         switch (statement) {
+            case IndexStatement.Rename rename -> {
+                if (temporary.isTemporary(new IndexStatement.Drop(List.of(rename.name()), false, false))) {
+                    throw TableCommands.notRenamable(rename.name());
+                }
+                ofTables("rename an index", tables -> tables.rename(rename));
+            }
             case IndexStatement.Drop drop when temporary.isTemporary(drop) ->
                 changes.changeTemporary(() -> temporary.drop(drop));
             case IndexStatement.Drop drop when isOfTables(drop) ->

@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.References;
@@ -272,6 +273,25 @@ final class TableCommands {
             alter(new RelationStatement.AlterTable(statement.table(), false,
                     List.of(new Alteration.AddConstraint(statement.index()))));
         }
+    }
+
+    void rename(IndexStatement.Rename statement) {
+        String name = TableDraft.lower(statement.name());
+        TableDefinition table = StoredTables.findByOtherName(run.txn(), mount, name);
+        if (table != null && table.indexes().stream().anyMatch(index -> index.name().equalsIgnoreCase(name))) {
+            TableDraft draft = TableDraft.of(locked(storage(table), StoredTable.OWN), plans, this::isTaken);
+            draft.renameIndex(name, statement.newName());
+            redefine(table, draft);
+        } else if (isTaken(name)) {
+            throw notRenamable(name);
+        } else if (!statement.ifExists()) {
+            throw SqlState.UNDEFINED_TABLE.failure("index \"" + name + "\" does not exist");
+        }
+    }
+
+    static SqlFailure notRenamable(String name) {
+        return SqlState.NOT_SUPPORTED
+                .failure("ALTER INDEX cannot rename \"" + name + "\", which is not an index of a permanent table");
     }
 
     void drop(IndexStatement.Drop statement) {

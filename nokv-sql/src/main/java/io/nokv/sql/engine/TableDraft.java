@@ -423,6 +423,10 @@ final class TableDraft {
         }
     }
 
+    void renameIndex(String name, String renamed) {
+        constraints.renameIndex(name, renamed, label);
+    }
+
     void dropIndex(String name, boolean cascades) {
         constraints.dropIndex(name, temporary, cascades);
     }

@@ -88,7 +88,7 @@ final class TableReads {
                     && storage.hasChangedSince(isSame ? table.withVersion(read.definition) : table, read.version)) {
                 throw SqlState.CONFLICT.failure("could not serialize access: table \"" + table.name()
                         + "\" has changes that this transaction did not see when it read the table; run the transaction again")
-                        .withHint("to block other writers, alter or rename the table before you read it");
+                        .withHint("to block other writers, use LOCK TABLE before you read the table");
             }
         }
     }

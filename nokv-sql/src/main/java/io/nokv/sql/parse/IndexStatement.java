@@ -29,6 +29,9 @@ public sealed interface IndexStatement extends ParsedStatement {
 
     record Drop(List<String> names, boolean ifExists, boolean cascades) implements IndexStatement {}
 
+    /** ALTER INDEX ... RENAME TO. */
+    record Rename(String name, boolean ifExists, String newName) implements IndexStatement {}
+
     /** Returns the error for any other index on a table of the namespace. */
     static SqlFailure unsupported() {
         return SqlState.NOT_SUPPORTED.failure(

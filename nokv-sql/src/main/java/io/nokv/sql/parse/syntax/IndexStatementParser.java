@@ -17,7 +17,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.jspecify.annotations.Nullable;
 
-/** The parser for CREATE INDEX and DROP INDEX. */
+/** The parser for CREATE, ALTER and DROP INDEX. */
 final class IndexStatementParser {
     private final TokenStream in;
 
@@ -26,6 +26,9 @@ final class IndexStatementParser {
     }
 
     ParsedStatement statement() {
+        if (in.acceptUnlisted("ALTER", "INDEX")) {
+            return rename();
+        }
         boolean creates = in.accept("CREATE");
         if (!creates) {
             in.expect("DROP");
@@ -34,6 +37,15 @@ final class IndexStatementParser {
         in.expect("INDEX");
         in.accept("CONCURRENTLY");
         return creates ? create(unique) : drop();
+    }
+
+    private IndexStatement rename() {
+        boolean ifExists = in.accept("IF", "EXISTS");
+        String name = unqualifiedName();
+        if (!in.accept("RENAME", "TO")) {
+            throw in.unsupported("this form of ALTER INDEX");
+        }
+        return new IndexStatement.Rename(name, ifExists, in.name());
     }
 
     private IndexStatement drop() {

@@ -12,7 +12,7 @@ final class UnsupportedStatements {
             """
                     CALL, CHECKPOINT, CLUSTER, COMMENT ON, COMMIT PREPARED, DO, IMPORT FOREIGN SCHEMA, LOAD,
                     NOTIFY, REFRESH MATERIALIZED VIEW, REINDEX, ROLLBACK PREPARED, SECURITY LABEL,
-                    SET TRANSACTION SNAPSHOT, UPSERT, ALTER INDEX, ALTER SYSTEM, ALTER SESSION,
+                    SET TRANSACTION SNAPSHOT, UPSERT, ALTER SYSTEM, ALTER SESSION,
                     ALTER DEFAULT PRIVILEGES, ALTER LARGE OBJECT""");
     /** The objects of CREATE, ALTER and DROP. A longer name precedes its prefix. */
     private static final List<List<String>> OBJECTS = phrases(

@@ -55,7 +55,7 @@ class StatementParserTest {
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
             DROP MATERIALIZED VIEW v => DROP MATERIALIZED VIEW
             CREATE USER MAPPING FOR a SERVER s => CREATE USER MAPPING
-            ALTER INDEX i RENAME TO j => ALTER INDEX
+            ALTER INDEX i SET TABLESPACE j => this form of ALTER INDEX
             NOTIFY c => NOTIFY
             PREPARE TRANSACTION 'a' => PREPARE TRANSACTION
             DELETE FROM t WHERE CURRENT OF c => WHERE CURRENT OF

@@ -406,6 +406,28 @@ final class PartialRestoreTest {
     }
 
     @Test
+    void aMountKeepsItsForeignKeysAndOneTableOnlyThoseToItself() {
+        namespace.registerMount("keys");
+        sql("keys",
+                "CREATE TABLE kinds (id int PRIMARY KEY, name text UNIQUE, up text REFERENCES kinds (name) ON DELETE CASCADE)",
+                "CREATE TABLE items (kind int REFERENCES kinds ON DELETE CASCADE)",
+                "INSERT INTO kinds VALUES (1, 'a', NULL), (2, NULL, 'a'), (3, 'c', NULL)",
+                "INSERT INTO items VALUES (2)");
+        nokv("root", "backup " + path("with-keys")).expect(0);
+        String command = "restore " + path("with-keys") + " --mount keys --to-mount ";
+        nokv("root", command + "keys1").expect(0);
+        assertEquals(List.of("3"),
+                sql("keys1", "INSERT INTO items VALUES (3)", "DELETE FROM kinds WHERE id = 1", "TABLE items"));
+
+        assertMentions(nokv("root", command + "keys2 --table kinds").expect(0).err(),
+                "not restored: a foreign key from table items");
+        assertMentions(nokv("root", command + "keys2 --table items").expect(0).err(),
+                "not restored: the foreign key items_kind_fkey");
+        assertEquals(List.of("3", "2"),
+                sql("keys2", "DELETE FROM kinds WHERE id = 1", "SELECT id FROM kinds", "TABLE items"));
+    }
+
+    @Test
     void anExportOfAHiddenRootSuggestsAPath() {
         assertMentions(nokv("ada", "export - --mount ml").expect(1).err(), "NOT_FOUND", "--path");
     }

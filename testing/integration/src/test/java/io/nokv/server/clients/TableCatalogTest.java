@@ -9,10 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /** Permanent tables in JDBC's metadata, information_schema and pg_catalog. The user ada owns the table, and bob has no privilege on it at first. */
 @Tag(Tier.SYSTEM)
@@ -188,5 +197,47 @@ class TableCatalogTest {
         assertEquals("other|integer|null|YES", text(ada, "DESCRIBE \"Boxes\""));
         assertEquals("nokv.\"Boxes\"|f, boxes|t", text(ada,
                 "SELECT oid::regclass, pg_table_is_visible(oid) FROM pg_class WHERE relname ILIKE 'boxes' ORDER BY relpersistence"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDriverDescribesForeignKeys(boolean natively) throws SQLException {
+        try (Connection connection = connect("ada", natively)) {
+            connection.setAutoCommit(false);
+            execute(connection,
+                    "CREATE TABLE notes (box int, image text, CONSTRAINT noted FOREIGN KEY (box, image) REFERENCES \"Boxes\" (id, \"Image\") ON DELETE CASCADE DEFERRABLE)");
+            DatabaseMetaData metadata = connection.getMetaData();
+            for (ResultSet keys : List.of(metadata.getImportedKeys(null, null, "notes"),
+                    metadata.getExportedKeys(null, null, "Boxes"),
+                    metadata.getCrossReference(null, "nokv", "Boxes", null, "nokv", "notes"))) {
+                assertEquals(
+                        List.of("Boxes|id|notes|box|1|3|0|noted|Boxes_pkey|6",
+                                "Boxes|Image|notes|image|2|3|0|noted|Boxes_pkey|6"),
+                        columns(keys, "PKTABLE_NAME", "PKCOLUMN_NAME", "FKTABLE_NAME", "FKCOLUMN_NAME", "KEY_SEQ",
+                                "UPDATE_RULE", "DELETE_RULE", "FK_NAME", "PK_NAME", "DEFERRABILITY"));
+            }
+            assertEquals(List.of(), columns(metadata.getExportedKeys(null, null, "notes")));
+            assertEquals("box|2, image|1", text(connection,
+                    "SELECT column_name, position_in_unique_constraint FROM information_schema.key_column_usage WHERE constraint_name = 'noted' ORDER BY ordinal_position"));
+            connection.rollback();
+        }
+    }
+
+    @Test
+    void copyChecksReferencesAtItsEndAndErrorsNameTheConstraint() throws SQLException, IOException {
+        execute(ada, "BEGIN",
+                "CREATE TABLE chain (id int PRIMARY KEY CHECK (id > 0), next int REFERENCES chain, label text REFERENCES \"Boxes\" (label))",
+                "SAVEPOINT empty");
+        CopyManager copies = ada.unwrap(PGConnection.class).getCopyAPI();
+        String rows = IntStream.range(1, 700).mapToObj(id -> id + "," + (id + 1) + ",\n").collect(Collectors.joining());
+        String copy = "COPY chain FROM STDIN (FORMAT csv)";
+        assertEquals(700, copies.copyIn(copy, new StringReader(rows + "700,1,\n")));
+        for (List<String> last : List.of(List.of("700,701,", "chain_next_fkey"), List.of("700,1,x", "chain_label_fkey"),
+                List.of("1,1,", "chain_pkey"), List.of("0,1,", "chain_id_check"))) {
+            execute(ada, "ROLLBACK TO empty");
+            ServerErrorMessage error = assertThrows(PSQLException.class,
+                    () -> copies.copyIn(copy, new StringReader(rows + last.getFirst() + "\n"))).getServerErrorMessage();
+            assertEquals(List.of("chain", last.getLast()), List.of(error.getTable(), error.getConstraint()));
+        }
     }
 }

@@ -43,7 +43,7 @@ final class IsolationSchedulesTest {
     private static void check(Kind kind, String deployment, List<SqlEngine> engines, String mount, int schedules) {
         TestSeed.check(IsolationSchedulesTest.class, random -> {
             Map<String, Integer> counts = Schedules.run(kind, engines, mount, random,
-                    kind == Kind.FILES ? schedules : schedules / 2,
+                    kind == Kind.FILES ? schedules : schedules / (kind == Kind.REFERENCES ? 6 : 2),
                     Math.ceilDiv(Long.getLong("nokv.seconds", 0), DEPLOYMENTS * Kind.values().length));
             System.out.println(deployment + ", " + kind + ": " + counts);
             assertTrue(Long.getLong("nokv.schedule") != null

@@ -108,10 +108,10 @@ final class Schedule implements Schedules.Interleaving {
             session.inBlock = true;
             session.keys.clear();
             session.keepsSnapshot = choice < 2;
-            session.readCommitted = choice >= 8;
+            session.readCommitted = choice >= (session.client.isInPostgresMode() ? 2 : 8);
             control(session, session.keepsSnapshot
                     ? "BEGIN ISOLATION LEVEL REPEATABLE READ"
-                    : session.readCommitted ? "BEGIN ISOLATION LEVEL READ COMMITTED" : "BEGIN");
+                    : choice >= 8 ? "BEGIN ISOLATION LEVEL READ COMMITTED" : "BEGIN");
         } else if (session.txn != null && choice < 4) {
             commit(session);
         } else if (session.txn != null && choice == 4) {

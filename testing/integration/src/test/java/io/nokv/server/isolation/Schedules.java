@@ -1,6 +1,7 @@
 package io.nokv.server.isolation;
 
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.setting.SettingRegistry;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,9 @@ public final class Schedules {
         /** They change and lock the rows of a permanent table. */
         ROWS,
         /** They change a permanent table's rows and its definition. */
-        DEFINITIONS
+        DEFINITIONS,
+        /** They change tables that foreign keys connect. */
+        REFERENCES
     }
 
     /** One schedule. */
@@ -31,7 +34,7 @@ public final class Schedules {
     private Schedules() {}
 
     /**
-     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names.
+     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names. The last third runs in PostgreSQL mode, which stays on.
      *
      * @param engines those of the servers of one database, which the sessions use in turn
      * @return the number of events of each kind
@@ -40,6 +43,16 @@ public final class Schedules {
             int minSchedules,
             long minSeconds) {
         Map<String, Integer> counts = new TreeMap<>();
+        run(kind, engines, mount, random, minSchedules - minSchedules / 3, minSeconds - minSeconds / 3, counts);
+        try (SqlSession session = engines.getFirst().open(new SqlEngine.SessionOptions(mount, "tester"))) {
+            session.execute(session.prepare("ALTER SYSTEM SET nokv.postgres_mode = on"), List.of(), 1, 0, 0).close();
+        }
+        run(kind, engines, mount, random, minSchedules / 3, minSeconds / 3, counts);
+        return counts;
+    }
+
+    private static void run(Kind kind, List<SqlEngine> engines, String mount, Random random, int minSchedules,
+            long minSeconds, Map<String, Integer> counts) {
         Long only = Long.getLong("nokv.schedule");
         List<Client> clients = IntStream.range(0, 4).mapToObj(
                 i -> new Client(engines.get(i % engines.size())
@@ -56,7 +69,6 @@ public final class Schedules {
         } finally {
             clients.forEach(Client::close);
         }
-        return counts;
     }
 
     /** In a database with several servers, plain writes take no locks until a statement has used a locking clause. */
@@ -73,6 +85,7 @@ public final class Schedules {
             case FILES -> new Schedule(seed, Workload.FILES, clients, counts);
             case ROWS -> new Schedule(seed, new TableWorkload(), clients, counts);
             case DEFINITIONS -> new DefinitionSchedule(seed, clients, counts);
+            case REFERENCES -> new ReferenceSchedule(seed, clients, counts);
         };
         try {
             schedule.run();

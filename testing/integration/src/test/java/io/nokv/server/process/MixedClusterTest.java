@@ -169,6 +169,10 @@ class MixedClusterTest {
         for (int node = 1; node < StormCluster.NODES; node++) {
             if (hasFormat5) {
                 assertRequires("0.6.0", NamespaceException.class, () -> mergeWithLabel(upgraded));
+                assertRequires("0.6.0", SQLException.class,
+                        () -> execute(cluster, "CREATE TABLE tree (id int PRIMARY KEY, up int REFERENCES tree)"));
+                assertRequires("0.6.0", SQLException.class, () -> execute(cluster, "GRANT REFERENCES ON t TO PUBLIC"));
+                execute(cluster, "GRANT ALL ON t TO PUBLIC");
             } else {
                 assertRequires("0.5.0", NamespaceException.class, () -> fix(upgraded, directory));
                 assertRequires("0.5.0", NamespaceException.class, () -> draft(upgraded, directory));

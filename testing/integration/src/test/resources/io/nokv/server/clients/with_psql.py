@@ -94,6 +94,8 @@ def describe_tables():
             shows(command, "nokv|boxes|table|ada")
         shows("\\di", "nokv|by_width|index|ada|boxes")
         shows("\\dp boxes", "ada=arwdDx/ada", "\n=ar/ada")
+        shows("BEGIN; CREATE TABLE notes (box int REFERENCES boxes);\n\\a\n\\d boxes\n\\d notes", "Foreign-key constraints:",
+              'TABLE "notes" CONSTRAINT "notes_box_fkey" FOREIGN KEY (box) REFERENCES boxes(id)')
         shows("BEGIN; ALTER TABLE boxes RENAME label TO class;\n\\d boxes", "class|character varying(20)", "btree (path, class)")
     finally:
         psql("DROP TABLE boxes")

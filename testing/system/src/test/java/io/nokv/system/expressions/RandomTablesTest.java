@@ -24,8 +24,9 @@ import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random histories of DDL, changes, queries, transactions and savepoints on permanent tables give PostgreSQL's rows, command tags, SQLSTATEs and
@@ -34,6 +35,17 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tier.SYSTEM)
 final class RandomTablesTest {
+    /** A source of statements. */
+    interface Generator {
+        List<String> tableNames();
+
+        /** Sets the objects that exist now. */
+        void define(Map<String, List<String>> tables, List<String> indexes,
+                List<TableStatements.Constraint> constraints);
+
+        Generated next(boolean inBlock);
+    }
+
     private static final int STEPS = 120;
     private static final String OURS = " IN (SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace AND relkind = 'r' AND relname NOT IN (%s))";
     private static final String COLUMNS = "SELECT table_name, column_name, data_type, character_maximum_length, numeric_scale, is_nullable,"
@@ -56,9 +68,12 @@ final class RandomTablesTest {
     /** The names of NoKV's built-in tables, as a list of literals. */
     private String builtIn;
     private RandomNames names;
+    /** The schema of the tables in both systems. */
+    private String schema;
 
-    @Test
-    void historiesMeanWhatTheyMeanInPostgres(@TempDir Path directory) throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void historiesMeanWhatTheyMeanInPostgres(boolean inPostgresMode, @TempDir Path directory) throws IOException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
@@ -67,11 +82,15 @@ final class RandomTablesTest {
                 PostgresServer reference = PostgresServer.start(
                         SourceTree.resolve("testing/system/target/postgres-tables-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"))) {
+            schema = inPostgresMode ? "public" : "nokv";
+            if (inPostgresMode) {
+                server.database().namespace().enablePostgresMode();
+            }
             try (WireClient first = new WireClient(reference.port(), Map.of("user", "postgres"))) {
                 first.run("CREATE DATABASE tables TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'", false);
             }
             try (WireClient theirs = new WireClient(reference.port(),
-                    Map.of("user", "postgres", "database", "tables", "TimeZone", "UTC", "search_path", "nokv"));
+                    Map.of("user", "postgres", "database", "tables", "TimeZone", "UTC", "search_path", schema));
                     WireClient ours = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
                             Map.of("user", "test", "nokv.dialect", "postgresql", "TimeZone", "UTC"))) {
                 postgres = theirs;
@@ -85,7 +104,7 @@ final class RandomTablesTest {
     private void compareHistories(Random random) {
         Long only = Long.getLong("nokv.history");
         List<String> differences = new ArrayList<>();
-        int histories = only != null ? 1 : Integer.getInteger("nokv.histories", Tier.size(8, 100));
+        int histories = only != null ? 1 : Integer.getInteger("nokv.histories", Tier.size(7, 100));
         long seconds = only != null ? 0 : Long.getLong("nokv.seconds", 0);
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         builtIn = String.join(", ",
@@ -102,10 +121,13 @@ final class RandomTablesTest {
         keywords.removeAll(newer);
         functions.removeAll(newer);
         for (int i = 0; seconds > 0 ? System.nanoTime() - end < 0 : i < histories; i++) {
-            long seed = only != null ? only : random.nextLong();
+            // An odd seed means a history with foreign keys.
+            long seed = only != null ? only : ((random.nextLong() + schema.hashCode()) & ~1L) | (i % 2);
             Random ofHistory = new Random(seed);
             names = new RandomNames(ofHistory, keywords, restricted, functions);
-            TableStatements statements = new TableStatements(ofHistory, names);
+            Generator statements = seed % 2 == 0
+                    ? new TableStatements(ofHistory, names)
+                    : new ReferenceStatements(ofHistory);
             try {
                 compareHistory(ofHistory, statements);
             } catch (AssertionError e) {
@@ -121,7 +143,8 @@ final class RandomTablesTest {
         System.out.println(counts);
         assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
         assertTrue(only != null || counts.keySet().containsAll(
-                List.of("ALTER", "CREATE", "DELETE", "DROP", "INSERT", "MERGE", "UPDATE", "23502", "23505", "23514")),
+                List.of("ALTER", "CREATE", "DELETE", "DROP", "INSERT", "MERGE", "UPDATE", "23502", "23503", "23505",
+                        "23514")),
                 counts::toString);
     }
 
@@ -152,7 +175,7 @@ final class RandomTablesTest {
         }
     }
 
-    private void compareHistory(Random random, TableStatements statements) {
+    private void compareHistory(Random random, Generator statements) {
         log.clear();
         boolean inBlock = false;
         for (int step = 0; step < STEPS; step++) {
@@ -174,8 +197,8 @@ final class RandomTablesTest {
         compareEverything(statements);
     }
 
-    private void run(TableStatements statements, boolean inBlock) {
-        Generated statement = statements.next();
+    private void run(Generator statements, boolean inBlock) {
+        Generated statement = statements.next(inBlock);
         if (inBlock) {
             compare("SAVEPOINT last");
         }
@@ -191,7 +214,7 @@ final class RandomTablesTest {
     }
 
     /** Compares the catalogs and all rows, and passes the definitions to the generator. */
-    private void compareEverything(TableStatements statements) {
+    private void compareEverything(Generator statements) {
         Map<String, List<String>> tables = catalog(COLUMNS).stream()
                 .collect(Collectors.groupingBy(row -> names.spelled(row.getFirst()),
                         TreeMap::new, Collectors.mapping(row -> names.spelled(row.get(1)), Collectors.toList())));
@@ -203,14 +226,16 @@ final class RandomTablesTest {
     }
 
     private List<List<String>> catalog(String query) {
-        List<List<String>> rows = compare(new Generated(query.formatted(builtIn), true, true)).rows();
+        List<List<String>> rows = compare(
+                new Generated(query.replace("'nokv'", "'" + schema + "'").formatted(builtIn), true, true)).rows();
         log.removeLast();
         return rows;
     }
 
     private void compare(String sql) {
         Result result = compare(new Generated(sql, false, true));
-        assertTrue(!result.failed(), () -> sql + " fails in both: " + result);
+        assertTrue(!result.failed() || (sql.equals("COMMIT") && result.state().equals("23503")),
+                () -> sql + " fails in both: " + result);
     }
 
     private Result compare(Generated statement) {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * <p>SQL leaves open in which order a statement changes its rows, and PostgreSQL checks a unique key after each row. The generator therefore writes
  * only statements whose success does not depend on that order.
  */
-final class TableStatements {
+final class TableStatements implements RandomTablesTest.Generator {
     /** A constraint and its table, as statements spell them. */
     record Constraint(String table, String name) {}
 
@@ -79,18 +79,20 @@ final class TableStatements {
         this.tableNames = List.of(names.next(), names.next(), names.next());
     }
 
-    List<String> tableNames() {
+    @Override
+    public List<String> tableNames() {
         return tableNames;
     }
 
-    /** Sets the objects that exist now. */
-    void define(Map<String, List<String>> newTables, List<String> newIndexes, List<Constraint> newConstraints) {
+    @Override
+    public void define(Map<String, List<String>> newTables, List<String> newIndexes, List<Constraint> newConstraints) {
         tables = newTables;
         indexes = newIndexes;
         constraints = newConstraints;
     }
 
-    Generated next() {
+    @Override
+    public Generated next(boolean inBlock) {
         String table = pick(tableNames);
         if (!tables.containsKey(table)) {
             return oneIn(8) ? single("SELECT * FROM " + table) : create(table);
@@ -162,7 +164,9 @@ final class TableStatements {
             case 0, 1, 2, 3, 4, 5 ->
                 single("CREATE " + maybe(4, "UNIQUE ") + "INDEX " + names.next() + " ON " + table + " ("
                         + join(some(columns, 3), key -> key + maybe(4, " DESC")) + ")");
-            case 6, 7 -> single("DROP INDEX " + (indexes.isEmpty() ? "IF EXISTS k0" : pick(indexes)));
+            case 6 -> single("ALTER INDEX " + (indexes.isEmpty() ? "IF EXISTS k0" : pick(indexes)) + " RENAME TO "
+                    + names.next());
+            case 7 -> single("DROP INDEX " + (indexes.isEmpty() ? "IF EXISTS k0" : pick(indexes)));
             case 8, 9, 10 -> multiple(alter + " ADD COLUMN " + declaration(newColumn()));
             case 11, 12 -> single(columns.size() == 1 ? "DROP TABLE " + table : alter + " DROP COLUMN " + column);
             case 13 -> single(alter + " RENAME COLUMN " + column + " TO " + newColumn(letters.get(column)));

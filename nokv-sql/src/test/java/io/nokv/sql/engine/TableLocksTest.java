@@ -1,0 +1,128 @@
+package io.nokv.sql.engine;
+
+import static io.nokv.sql.engine.RowLocksTest.blocked;
+import static io.nokv.sql.engine.RowLocksTest.result;
+import static io.nokv.sql.engine.RowLocksTest.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.testing.Tier;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** LOCK TABLE on permanent tables. */
+final class TableLocksTest {
+    private static final String DONE = "changed 0";
+
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+    private final SqlSession a = sql.openSession();
+    private final SqlSession b = sql.openSession();
+
+    @BeforeEach
+    void createTables() {
+        sql.update("CREATE TABLE t AS SELECT 1 AS n");
+        sql.update("CREATE TABLE u (n int)");
+    }
+
+    @AfterEach
+    void close() {
+        a.close();
+        b.close();
+        sql.close();
+    }
+
+    @Test
+    void theModesOfWritersConflictAsInPostgres() {
+        List<String> modes = List.of("ROW EXCLUSIVE", "SHARE UPDATE EXCLUSIVE", "SHARE", "SHARE ROW EXCLUSIVE",
+                "EXCLUSIVE", "ACCESS EXCLUSIVE");
+        List<String> conflicts = List.of("..xxxx", ".xxxxx", "xx.xxx", "xxxxxx", "xxxxxx", "xxxxxx");
+        a.setAutoCommit(false);
+        b.setAutoCommit(false);
+        for (int held = 0; held < modes.size(); held++) {
+            assertEquals(DONE, run(a, "LOCK t IN " + modes.get(held) + " MODE"));
+            for (int wanted = 0; wanted < modes.size(); wanted++) {
+                assertEquals(conflicts.get(held).charAt(wanted) == 'x' ? "55P03" : DONE,
+                        run(b, "LOCK t IN " + modes.get(wanted) + " MODE NOWAIT"),
+                        modes.get(held) + ", " + modes.get(wanted));
+                assertEquals("1", run(b, "SELECT n FROM t"));
+                b.commit();
+            }
+            a.commit();
+        }
+    }
+
+    @Test
+    void aWriteThatPassesTheLockMakesTheCommitFail() {
+        run(a, "BEGIN");
+        assertEquals(DONE, run(a, "LOCK t IN SHARE MODE"));
+        try (NamespaceTxn txn = sql.fs.namespace().begin()) {
+            TableWriter tables = txn.tables(NamespaceUnderTest.MOUNT);
+            StoredTable table = tables.find("t");
+            try (TableReader.Cursor row = tables.scan(table, table.rowSpace(), null, null, false)) {
+                row.next();
+                tables.write(table, table.rowSpace(), List.of(new TableWriter.Write(row.key(), row.value(), null)));
+            }
+            txn.commit();
+        }
+        assertEquals("40001", run(a, "COMMIT"));
+    }
+
+    @Test
+    void aSnapshotStartsAfterTheLocksThatPrecedeTheFirstQuery() {
+        run(a, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        assertEquals(DONE, run(a, "LOCK u"));
+        sql.update("UPDATE t SET n = 2");
+        assertEquals(DONE, run(a, "LOCK t IN SHARE MODE"));
+        assertEquals("2", run(a, "SELECT n FROM t"));
+        assertEquals("changed 1", run(a, "UPDATE t SET n = 3"));
+        assertEquals(DONE, run(a, "COMMIT AND CHAIN"));
+
+        assertEquals("3", run(a, "SELECT n FROM t"));
+        sql.update("UPDATE t SET n = 4");
+        assertEquals("40001", run(a, "LOCK t IN SHARE MODE"));
+    }
+
+    @Test
+    void readersCannotBlockWriters() {
+        Stream.of("CREATE USER root SUPERUSER", "CREATE USER bob", "GRANT SELECT ON MOUNT m TO bob",
+                "GRANT SELECT, INSERT ON t TO bob").forEach(sql::update);
+        AccessControl access = new AccessControl(sql.fs.namespace(), false);
+        try (SqlSession bob = sql.engine.forClients(access::as, access::isAdministrator)
+                .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "bob", "bob", ZoneOffset.UTC))) {
+            run(bob, "BEGIN");
+            assertEquals("42501", run(bob, "LOCK t IN SHARE MODE"));
+        }
+        run(a, "BEGIN READ ONLY");
+        assertEquals(DONE, run(a, "LOCK t, files IN ACCESS SHARE MODE"));
+        assertEquals("25006", run(a, "LOCK t"));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shareModeWaitsForWritersAndBlocksThem() {
+        run(a, "BEGIN");
+        run(b, "BEGIN");
+        run(b, "INSERT INTO t VALUES (2)");
+        CompletableFuture<String> waiting = blocked(a, "LOCK t IN SHARE MODE");
+        run(b, "COMMIT");
+        assertEquals(DONE, result(waiting));
+        assertEquals("2", run(a, "SELECT count(*) FROM t"));
+        waiting = blocked(b, "DELETE FROM t");
+        assertEquals(DONE, run(a, "COMMIT"));
+        assertEquals("changed 2", result(waiting));
+    }
+}
