@@ -123,6 +123,21 @@ final class ForeignKeysTest {
     }
 
     @Test
+    void keysCanBeEnumsAndMicroseconds() {
+        sql.fs.namespace().enablePostgresMode();
+        SqlSession session = open(sql.engine, "tester");
+        succeed(session, "CREATE TYPE stage AS ENUM ('new', 'done')",
+                "CREATE TABLE runs (s stage, t timestamp, PRIMARY KEY (s, t))",
+                "CREATE TABLE logs (s stage, t timestamp, UNIQUE (t, s), FOREIGN KEY (s, t) REFERENCES runs ON UPDATE CASCADE INITIALLY DEFERRED)",
+                "BEGIN",
+                "INSERT INTO logs VALUES ('done', '2026-01-01 00:00:00.000001')", "INSERT INTO runs TABLE logs",
+                "ALTER TYPE stage ADD VALUE 'busy' BEFORE 'done'", "COMMIT", "UPDATE runs SET s = 'busy'");
+        assertEquals("busy", run(session, "SELECT s::text FROM logs"));
+        assertEquals("23503", run(session, "INSERT INTO logs VALUES ('busy', '2026-01-01 00:00:00.000002')"));
+        assertEquals("23503", run(session, "DELETE FROM runs"));
+    }
+
+    @Test
     void largeChangesSpanBatchesAndSpill() {
         succeed(a,
                 "CREATE TABLE tree (id int PRIMARY KEY, up int REFERENCES tree ON DELETE CASCADE ON UPDATE CASCADE INITIALLY DEFERRED)",
