@@ -76,9 +76,12 @@ public final class TrainingRun {
             try (NamespaceClient client = NamespaceClient.connect(grpc.host(), grpc.port())) {
                 client.readDirPlus("default", Namespace.ROOT_INODE, null, 10, 0);
                 serveS3(client, data.resolveSibling("blobs"));
+                MountTraining.run(client);
             }
             run("sql", "jdbc:nokv://" + server.jdbcAddress() + "/default", "-e",
                     "SELECT count(*) FROM entries; " + REPORT);
+            // Fails on the missing mount point, after it has linked the C library.
+            run("fuse", data.resolve("missing").toString(), "--addr", server.grpcAddress());
             run("stats", "--http", server.httpAddress());
         }
     }
