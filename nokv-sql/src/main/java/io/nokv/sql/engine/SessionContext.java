@@ -19,6 +19,7 @@ import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.exec.tree.PublishingTransaction;
 import io.nokv.sql.lock.StatementLocks;
+import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.AssignedSequences;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.relation.TableUses;
@@ -269,7 +270,8 @@ final class SessionContext {
                         : null;
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
-                state().values(), administers, state(), advisoryLocks, backend, CatalogNames.INSTANCE,
+                state().values(), administers, state(), advisoryLocks, backend,
+                new CatalogNames(StoredText::ofExpression, StoredText::ofQuery),
                 temporary.workspace());
     }
 

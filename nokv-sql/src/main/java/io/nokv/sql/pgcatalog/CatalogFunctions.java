@@ -102,7 +102,7 @@ public final class CatalogFunctions {
         if (parameters.equals(List.of(Column.Type.REGCLASS))) {
             add(name, result, List.of(Column.Type.OID), body);
             add(name, result, List.of(Column.Type.TEXT), (catalog, a) -> body.apply(catalog, new Arguments(
-                    new Object[]{CatalogNames.INSTANCE.oid(Column.Type.REGCLASS, a.text(0), catalog.execution())})));
+                    new Object[]{catalog.names().oid(Column.Type.REGCLASS, a.text(0), catalog.execution())})));
             return;
         }
         addNullable(name, result, parameters,

@@ -9,17 +9,32 @@ import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the names of catalog objects among those that the user of a statement can see. */
 public final class CatalogNames implements ObjectNames {
-    public static final CatalogNames INSTANCE = new CatalogNames();
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
 
-    private CatalogNames() {}
+    private final Function<String, ParsedText> expressions;
+    private final Function<String, ParsedText> queries;
+
+    /** Takes the parsers for stored texts, whose package depends on this one. */
+    public CatalogNames(Function<String, ParsedText> expressions, Function<String, ParsedText> queries) {
+        this.expressions = expressions;
+        this.queries = queries;
+    }
+
+    ParsedText parseExpression(String text) {
+        return expressions.apply(text);
+    }
+
+    ParsedText parseQuery(String text) {
+        return queries.apply(text);
+    }
 
     @Override
     public String name(Column.Type type, long oid, Frame frame) {

@@ -83,6 +83,10 @@ final class CatalogSnapshot {
         return execution;
     }
 
+    CatalogNames names() {
+        return (CatalogNames) execution.objectNames();
+    }
+
     String database() {
         return execution.mount();
     }

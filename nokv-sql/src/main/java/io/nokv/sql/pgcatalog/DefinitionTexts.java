@@ -1,7 +1,6 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.parse.syntax.StoredText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,7 +26,9 @@ record DefinitionTexts(CatalogSnapshot catalog) {
     }
 
     String expression(String text) {
-        return qualifies() ? StoredText.ofExpression(text).qualified(catalog.storedSchema().label(), _ -> false) : text;
+        return qualifies()
+                ? catalog.names().parseExpression(text).qualified(catalog.storedSchema().label(), _ -> false)
+                : text;
     }
 
     /** Returns the default of a column. Tools recognize a serial column by PostgreSQL's spelling. */
@@ -41,7 +42,7 @@ record DefinitionTexts(CatalogSnapshot catalog) {
         if (sequence != null && (catalog.storedSchema() == Schema.PUBLIC || qualifies())) {
             return "nextval(" + Identifiers.literal(prefix() + Identifiers.quote(sequence)) + "::regclass)";
         }
-        String label = column.type().isBuiltIn() ? null : StoredText.ofExpression(text).onlyString();
+        String label = column.type().isBuiltIn() ? null : catalog.names().parseExpression(text).onlyString();
         return label == null
                 ? expression(text)
                 : Identifiers.literal(label) + "::" + prefix() + column.type().sqlName();
@@ -54,7 +55,7 @@ record DefinitionTexts(CatalogSnapshot catalog) {
         if (query == null || !qualifies()) {
             return query;
         }
-        StoredText text = StoredText.ofQuery(query);
+        ParsedText text = catalog.names().parseQuery(query);
         String qualified = text.qualified(catalog.storedSchema().label(),
                 name -> !Catalog.isReserved(Catalog.SCHEMA, name)
                         && catalog.relations().find(catalog.storedSchema(), name).isPresent());

@@ -2,7 +2,6 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.sql.catalog.TableDefinition;
-import io.nokv.sql.parse.syntax.StoredText;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -83,7 +82,7 @@ final class DependencyRows {
             }
             StoredView view = catalog.storedView(relation);
             if (view != null) {
-                StoredText.ofQuery(view.query()).relations()
+                catalog.names().parseQuery(view.query()).relations()
                         .forEach(name -> relations.find(relation.schema(), name)
                                 .filter(used -> used.oid() != relation.oid())
                                 .ifPresent(used -> add(rows, "pg_class", relation.oid(), "pg_class", used.oid(), "n")));

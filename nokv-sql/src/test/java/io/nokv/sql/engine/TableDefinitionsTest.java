@@ -251,10 +251,11 @@ final class TableDefinitionsTest {
                 + "712729010c414c574159530210655f69645f73657102020202feffffff0f00060250000e444543494d414c0a04"
                 + "020101084e4f4e45000c0273000e564152434841520600000827c3a92704c3a9084e4f4e450004080c455f706b"
                 + "65790200000202020e026904040202040000000212455f705f636865636b0a70203e20300202";
-assertEquals("04" + body + "06084e4f4b56", HexFormat.of().formatHex(bytes));
-// Release 0.5.0 stored no dialect with a check.
-byte[] released = HexFormat.of().parseHex("02" + body);
-assertArrayEquals(released, DefinitionCodec.encode(DefinitionCodec.decode("m", new StoredTable(1, "e", 1, 0, List.of(), table.spaces(), table.sequences(), List.of(), released))));
+        assertEquals("04" + body + "06084e4f4b56", HexFormat.of().formatHex(bytes));
+        // Release 0.5.0 stored no dialect with a check.
+        byte[] released = HexFormat.of().parseHex("02" + body);
+        assertArrayEquals(released, DefinitionCodec.encode(DefinitionCodec.decode("m",
+                new StoredTable(1, "e", 1, 0, List.of(), table.spaces(), table.sequences(), List.of(), released))));
         assertArrayEquals(bytes, DefinitionCodec.encode(DefinitionCodec.decode("m", table)));
         for (int length = 0; length < bytes.length; length++) {
             StoredTable cut = new StoredTable(1, "e", 1, 0, List.of(), table.spaces(), table.sequences(), List.of(),

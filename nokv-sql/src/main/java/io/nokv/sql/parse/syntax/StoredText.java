@@ -3,6 +3,7 @@ package io.nokv.sql.parse.syntax;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.TypeNames;
 import io.nokv.sql.parse.ZonedTimes;
+import io.nokv.sql.pgcatalog.ParsedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +35,7 @@ import org.apache.calcite.sql.validate.SqlValidatorUtil;
 import org.jspecify.annotations.Nullable;
 
 /** The relations, types and strings in the stored text of a view, a default or a check. */
-public final class StoredText {
+public final class StoredText implements ParsedText {
     private final String text;
     private final SqlNode tree;
     private final List<Token> tokens = new ArrayList<>();
@@ -121,7 +122,7 @@ public final class StoredText {
         return name.names.getLast().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the lower-case names of the relations, without their schemas. */
+    @Override
     public List<String> relations() {
         return relations.stream().map(StoredText::lastName).distinct().toList();
     }
@@ -131,14 +132,14 @@ public final class StoredText {
         return types.stream().map(StoredText::lastName).distinct().toList();
     }
 
-    /** Returns whether the text of a query names its result columns exactly so. */
+    @Override
     public boolean hasLabels(List<String> labels) {
         SqlNode query = tree instanceof SqlOrderBy ordered ? ordered.query : tree;
         return (query instanceof SqlWith with ? with.body : query) instanceof SqlSelect select && labels.equals(select
                 .getSelectList().stream().map(item -> Objects.toString(SqlValidatorUtil.alias(item), "")).toList());
     }
 
-    /** Returns the string that the whole expression is, perhaps with a cast to a user's type. Returns null for any other expression. */
+    @Override
     public @Nullable String onlyString() {
         SqlNode value = tree.getKind() == SqlKind.CAST && !types.isEmpty() ? ((SqlCall) tree).operand(0) : tree;
         return value instanceof SqlCharStringLiteral literal ? literal.getValueAs(String.class) : null;
@@ -150,7 +151,7 @@ public final class StoredText {
                 && (token.value().equals(value) || (token.value().startsWith("{") && token.value().contains(value))));
     }
 
-    /** Returns the text with a schema before each unqualified type, and before each unqualified relation that {@code isStored} accepts. */
+    @Override
     public String qualified(String schema, Predicate<String> isStored) {
         Set<List<Integer>> starts = Stream
                 .concat(types.stream(), relations.stream().filter(name -> isStored.test(lastName(name))))
