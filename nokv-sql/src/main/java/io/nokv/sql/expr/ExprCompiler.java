@@ -18,6 +18,7 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlLikeOperator;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.Sarg;
 
 /** Compiles expressions of the planner into closures. Used by one thread, at planning time. */
@@ -56,6 +57,12 @@ public final class ExprCompiler {
             case RexFieldAccess _ ->
                 throw SqlState.NOT_SUPPORTED
                         .failure("this form of correlated subquery is not supported; rewrite it as a join");
+            case RexCall call when SqlTypeUtil.isDatetime(call.getType()) && !call.getOperands().isEmpty()
+                    && isConstant(call) -> {
+                // The planner cannot fold a time that depends on the session's zone.
+                Expr constant = charged(call);
+                yield (_, frame) -> frame.once(constant);
+            }
             case RexCall call -> charged(call);
             default -> throw SqlState.NOT_SUPPORTED.failure("expression is not supported: " + node.getKind().sql);
         };
@@ -94,6 +101,12 @@ public final class ExprCompiler {
             case SYMBOL -> literal.getValue();
             default -> throw SqlState.NOT_SUPPORTED.failure("literal of type " + type + " is not supported");
         };
+    }
+
+    /** Returns whether an expression has one value throughout an execution. The parameters of a batch change within one. */
+    private static boolean isConstant(RexNode node) {
+        return node instanceof RexLiteral || (node instanceof RexCall call && call.getOperator().isDeterministic()
+                && call.getOperands().stream().allMatch(ExprCompiler::isConstant));
     }
 
     private Expr charged(RexCall call) {
