@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class DescriptionFunctions {
             into.add("to_" + type.name().toLowerCase(Locale.ROOT), type, List.of(TEXT),
                     (catalog, a) -> CatalogNames.findVisible(type, a.text(0), catalog));
         }
+        into.add("oidvectortypes", TEXT, List.of(Column.Type.OIDVECTOR), (_, a) -> a.elements(0).stream()
+                .map(oid -> CatalogType.find(((Number) oid).longValue()).map(CatalogType::sqlName).orElse("???"))
+                .collect(Collectors.joining(", ")));
         into.add("pg_get_userbyid", NAME, List.of(OID),
                 (catalog, a) -> catalog.role(a.number(0)).map(Role::name).orElse("unknown (OID=" + a.number(0) + ")"));
         into.add("pg_encoding_to_char", NAME, List.of(INTEGER), (_, a) -> a.number(0) == Oids.UTF8 ? "UTF8" : "");

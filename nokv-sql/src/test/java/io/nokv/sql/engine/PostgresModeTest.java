@@ -163,6 +163,11 @@ final class PostgresModeTest {
     }
 
     @Test
+    void flywayCanListTheArgumentsOfFunctions() {
+        check("character varying, bigint", "SELECT oidvectortypes(proargtypes) FROM pg_proc WHERE proname = 'path_of'");
+    }
+
+    @Test
     void explicitSettingsWin() {
         enable();
         String like = "SELECT 'a_' LIKE 'a\\_'";
