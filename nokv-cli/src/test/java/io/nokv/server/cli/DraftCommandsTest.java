@@ -226,5 +226,16 @@ class DraftCommandsTest {
         assertEquals(List.of("2"), sql("SET nokv.snapshot = '/ds@v1'", count));
         assertEquals(List.of("3"), sql("SET nokv.snapshot = '/other@v1'", count));
         assertEquals("NSSNF", state("SELECT 1 FROM files FOR VERSION AS OF '/ds@v9'"));
+        String failure = assertThrows(SQLException.class, () -> sql("SET nokv.snapshot = 'v1'", count)).getMessage();
+        assertTrue(failure.contains("'/DIRECTORY@v1'"), failure);
+    }
+
+    @Test
+    void aConflictOfAnAttachedDraftRecommendsANewPreview() throws SQLException {
+        sql("INSERT INTO files (path) VALUES ('/work/c')", "SELECT * FROM ATTACH_DRAFT('/ds', '/work')",
+                "INSERT INTO files (path) VALUES ('/ds/late')");
+        String failure = assertThrows(SQLException.class, () -> sql("SELECT * FROM MERGE_DRAFT('/work')")).getMessage();
+        assertTrue(failure.contains("attach it again"), failure);
+        assertTrue(run("draft merge /work").expect(1).err().contains("attach it again"));
     }
 }

@@ -214,7 +214,8 @@ public final class LabelResolver {
         List<Long> versions = candidates.stream().map(SnapshotInfo::readVersion).distinct().toList();
         if (versions.size() > 1) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "several snapshots have the label '" + shorten(label)
-                    + "'; specify one by its version: " + versions);
+                    + "'; specify one by its version: " + versions + ", or in SQL by its directory, as in '/DIRECTORY@"
+                    + shorten(label) + "'");
         }
         return candidates.get(0);
     }

@@ -20,6 +20,14 @@ public record MergeResult(boolean merged, long draftVersion, long commitVersion,
         this(merged, draftVersion, commitVersion, changes, conflicts, List.of());
     }
 
+    /** Returns advice to append to the error if an attached draft conflicts as a whole tree, or else an empty string. */
+    public String attachAdvice() {
+        return conflicts.stream().anyMatch(one -> one.path().length == 0 && one.draft() == Difference.Kind.CREATED
+                && one.origin() == Difference.Kind.CHANGED)
+                        ? ". A winner decides the whole tree; to preview what the draft would delete, attach it again with nokv draft attach or ATTACH_DRAFT"
+                        : "";
+    }
+
     /** Returns the warning about {@link #undonePaths}, if there are any. */
     public Optional<String> undoneWarning() {
         return undonePaths.stream().findFirst()

@@ -285,7 +285,7 @@ public final class DraftCommand implements Runnable {
                         + (count == 1 ? " conflict: " : " conflicts: ")
                         + result.conflicts().stream().limit(CONFLICTS_IN_MESSAGE).map(MergeConflict::toString)
                                 .collect(Collectors.joining(", "))
-                        + "; nokv draft conflicts lists all, and --winner decides them");
+                        + "; nokv draft conflicts lists all, and --winner decides them" + result.attachAdvice());
             }
             result.undoneWarning().ifPresent(warning -> terminal.err().println("warning: " + warning));
             result.conflicts().forEach(one -> one.duplicateWarning()

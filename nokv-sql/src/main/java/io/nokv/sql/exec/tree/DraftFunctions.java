@@ -194,7 +194,8 @@ final class DraftFunctions {
                     + (count == 1 ? " conflict: " : " conflicts: ")
                     + result.conflicts().stream().limit(CONFLICTS_IN_MESSAGE).map(MergeConflict::toString)
                             .collect(Collectors.joining(", "))
-                    + "; DRAFT_CONFLICTS lists all, and winner => 'DRAFT' or 'ORIGIN' decides them");
+                    + "; DRAFT_CONFLICTS lists all, and winner => 'DRAFT' or 'ORIGIN' decides them"
+                    + result.attachAdvice());
         }
         result.undoneWarning().ifPresent(x.terms().session()::warn);
         long duplicates = result.conflicts().stream().filter(MergeConflict::isDuplicated).count();
