@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,7 @@ import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.load.purge.PurgeCheck;
 import io.nokv.testing.Await;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -36,12 +38,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +58,8 @@ import org.junit.jupiter.api.io.TempDir;
  * and the access times must be right to within a day. In some rounds the follower is stopped, so that only a comparison sees the changes.
  *
  * <p>Within a round, a path takes part in one change. Otherwise the outcome would depend on timing: a file that is moved away and deleted leaves its
- * labels to a successor only if the follower has not seen the move. The mount needs root. {@code -Dnokv.rounds} sets the length.
+ * labels to a successor only if the follower has not seen the move. The mount needs root. {@code -Dnokv.rounds} sets the length, and
+ * {@code -Dnokv.runs} repeats a test with further seeds that derive from the first.
  */
 @Tag(Tier.SYSTEM)
 class SourceChurnTest {
@@ -80,6 +86,8 @@ class SourceChurnTest {
     /** The paths that had several names at the start of the round. */
     private final List<String> linked = new ArrayList<>();
     private int names;
+    /** The paths whose files this round has written or replaced. */
+    private final Set<String> written = new HashSet<>();
 
     @Test
     void theIndexEqualsTheTreeAndLabelsStayOnTheirFiles() {
@@ -98,21 +106,24 @@ class SourceChurnTest {
     }
 
     private void check(Churn churn) {
-        TestSeed.check(SourceChurnTest.class, seeded -> {
-            random = seeded;
-            labels.clear();
-            isMounted = false;
-            try {
-                directory = Files.createTempDirectory(temporary, "churn");
-                try (FollowedTree followed = new FollowedTree(directory)) {
-                    tree = followed;
-                    assumeTrue(!tree.shell("stat -c %W .").strip().equals("0"), "the file system has no birth times");
-                    churn.run();
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        TestSeed.check(SourceChurnTest.class,
+                seeded -> IntStream.range(0, Integer.getInteger("nokv.runs", 1)).forEach(run -> {
+                    random = run == 0 ? seeded : new Random(seeded.nextLong());
+                    labels.clear();
+                    linked.clear();
+                    isMounted = false;
+                    try {
+                        directory = Files.createTempDirectory(temporary, "churn");
+                        try (FollowedTree followed = new FollowedTree(directory)) {
+                            tree = followed;
+                            assumeTrue(!tree.shell("stat -c %W .").strip().equals("0"),
+                                    "the file system has no birth times");
+                            churn.run();
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }));
     }
 
     private void run(int rounds) throws IOException {
@@ -159,9 +170,12 @@ class SourceChurnTest {
         tree.hasEvents = false;
         tree.hangMillis = 1_000;
         tree.batch = 4;
+        tree.shell("mkdir old; touch -d '400 days ago' old/f{1..20}");
+        written.clear();
         try {
             changeMount(true);
             tree.follow(Watching.NONE);
+            assertEquals(20, checkPurgeList());
             for (int round = 0; round < rounds; round++) {
                 history.clear();
                 busy.clear();
@@ -171,9 +185,11 @@ class SourceChurnTest {
                         .toList();
                 String subtree = directories.get(random.nextInt(directories.size()));
                 AtomicInteger steps = new AtomicInteger(random.nextInt(3 * tree.items().size()));
+                written.clear();
                 for (int i = 0; i < CHANGES_PER_ROUND; i++) {
                     change();
                 }
+                checkPurgeList();
                 if (random.nextBoolean()) {
                     history.add("wait for " + subtree);
                     assertNull(tree.obstacle(subtree, true));
@@ -197,6 +213,30 @@ class SourceChurnTest {
             tree.stop();
             tree.run("umount -l " + MOUNT_POINT);
         }
+    }
+
+    /** Checks the files of the index, which has not seen this round's changes, and returns how many may be purged. */
+    private int checkPurgeList() throws IOException {
+        Instant cutoff = Instant.now().minus(Duration.ofDays(90));
+        int passed = 0;
+        try (PurgeCheck check = new PurgeCheck(cutoff, true)) {
+            for (var item : tree.items().entrySet()) {
+                Attributes row = item.getValue().entry().attributes();
+                Path file = tree.top.toRealPath().resolve(item.getKey());
+                if (check.check(new PurgeCheck.Candidate(file.toString(), row.facts().inode(), row.size(),
+                        row.mtimeNs(), row.facts().ctimeNs())) == null) {
+                    Map<String, Object> now = Files.readAttributes(file, "unix:*", NOFOLLOW_LINKS);
+                    assertFalse(written.contains(item.getKey()), item.getKey());
+                    assertEquals(
+                            List.of(row.facts().inode(), row.size(),
+                                    FileTime.from(row.mtimeNs(), TimeUnit.NANOSECONDS)),
+                            List.of(now.get("ino"), now.get("size"), now.get("lastModifiedTime")), item.getKey());
+                    assertTrue(((FileTime) now.get("lastAccessTime")).toInstant().isBefore(cutoff), item.getKey());
+                    passed++;
+                }
+            }
+        }
+        return passed;
     }
 
     private void takeOver(boolean lacksMount) {
@@ -404,6 +444,9 @@ class SourceChurnTest {
 
     private void changeFile(int kind, String path, String other, String fresh) throws IOException {
         Path file = local(path);
+        if (kind == 9 || kind == 11 || kind == 14) {
+            written.add(path);
+        }
         switch (kind) {
             case 9 -> Files.write(file, new byte[random.nextInt(20_000)], StandardOpenOption.APPEND);
             case 10 -> {
