@@ -42,7 +42,7 @@ public final class RecheckCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "LIST", description = "A query's rows as CSV or TSV, with the columns path, source_inode, size, mtime_ns and source_ctime_ns. "
             + "Use - for standard input.")
-    private String list = "";
+    private Path list = Path.of("");
 
     @Option(names = "--cutoff", paramLabel = "TIME", required = true, description = "Keeps the files that were accessed at this time or later.")
     private String cutoff = "";
@@ -69,8 +69,8 @@ public final class RecheckCommand implements Callable<Integer> {
     public Integer call() {
         try (PurgeCheck check = new PurgeCheck(cutoff(), allowsNoatime);
                 InputFile input = new InputFile(
-                        list.equals("-") ? terminal.in() : Files.newInputStream(Path.of(list)))) {
-            RowSource rows = input.rows(list, null, new InputOptions(Map.of("spaces", "keep"), false),
+                        list.toString().equals("-") ? terminal.in() : Files.newInputStream(list))) {
+            RowSource rows = input.rows(list.toString(), null, new InputOptions(Map.of("spaces", "keep"), false),
                     cells -> cells.contains("path"), TemporarySpace.of(() -> {
                         throw new InputException("it must be CSV or TSV, not Parquet");
                     }));

@@ -79,6 +79,7 @@ final class RandomRequests {
             entry("CreateConsumerRequest.name", Arguments::label), entry("DropConsumerRequest.name", Arguments::label),
             entry("consumer", Arguments::label), entry("reader", a -> a.oneIn(2) ? "" : "relay"),
             entry("allocated_bytes", Arguments::small), entry("birth_ns", Arguments::small),
+            entry("handle", Arguments::small),
             entry("owner_name", Arguments::label), entry("group_name", Arguments::label),
             entry("last_event_at_ms", _ -> 0), entry("rejected_events", Arguments::small),
             entry("repaired_entries", Arguments::small), entry("since_ms", _ -> 0), entry("applied_request", _ -> 0),
