@@ -298,6 +298,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public void discardSequences() {
+            executor.discardSequences();
+        }
+
+        @Override
         public void rollback() {
             executor.rollback();
         }

@@ -87,6 +87,9 @@ public interface SqlExecutor extends AutoCloseable {
     /** Drops the temporary tables and views. */
     void discardTemporary();
 
+    /** Makes {@code currval} undefined for all sequences. A rollback does not undo this. */
+    void discardSequences();
+
     /** Returns whether the open transaction holds locks of FOR UPDATE or FOR SHARE. */
     boolean holdsRowLocks();
 

@@ -65,7 +65,8 @@ record SequenceCommands(SessionContext context, SessionPlans plans, DefinitionRu
             tables.isNew(options.name(), false);
         }
         holder = store(holder, column, SequenceChange.of(sequence(holder, column), holder.columns().get(column).id(),
-                options, plans.position(holder, column)));
+                options, plans.position(holder, column)),
+                Objects.requireNonNullElse(options.type(), holder.columns().get(column).id()));
         if (options.ownedBy() != null) {
             move(holder, column, options.ownedBy());
         }
@@ -80,14 +81,18 @@ record SequenceCommands(SessionContext context, SessionPlans plans, DefinitionRu
     }
 
     private TableDefinition store(TableDefinition holder, int column, SequenceChange change) {
+        return store(holder, column, change, holder.columns().get(column).id());
+    }
+
+    /** @param type the declared type, which is stored only for a sequence that no column owns */
+    private TableDefinition store(TableDefinition holder, int column, SequenceChange change, Column.Type type) {
         TableDefinition stored;
         if (holder.kind() == TableDefinition.Kind.TABLE) {
             stored = tables.alter(holder, draft -> draft.setSequence(holder.fields().get(column).label(), change));
         } else {
             Set<Integer> ids = Set.of(holder.fields().getFirst().id());
             stored = tables.replace(holder,
-                    TableDefinition.ofSequence(change.definition(),
-                            change.definition().type(holder.columns().getFirst().id())),
+                    TableDefinition.ofSequence(change.definition(), change.definition().type(type)),
                     change.restarts() ? ids : Set.of());
             tables.skipFirstValues(stored, change.isCalled() ? ids : Set.of());
         }

@@ -422,6 +422,11 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
+    public void discardSequences() {
+        context.temporary.discardSequences();
+    }
+
+    @Override
     public void discardTemporary() {
         translated(() -> changes.changeTemporary(() -> TempSchema.EMPTY));
     }

@@ -15,6 +15,7 @@ import io.nokv.sql.expr.Values;
 import io.nokv.sql.scratch.RowLog;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempSequence;
 import io.nokv.sql.temp.TempStorage;
 import io.nokv.sql.temp.TempWriter;
 import java.util.HashSet;
@@ -61,6 +62,12 @@ final class TempTables implements AutoCloseable {
 
     TempSchema current() {
         return workspace.temporary();
+    }
+
+    /** Makes {@code currval} undefined for permanent and temporary sequences. */
+    void discardSequences() {
+        lastValues.clear();
+        current().sequences().values().forEach(TempSequence::discardCurrent);
     }
 
     /** Fails with 54000 if the schema has too many relations. */

@@ -6,10 +6,12 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.scratch.RowLog;
 import io.nokv.sql.table.StoredRows;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +73,7 @@ public final class Enforcer implements StoredRows.Listener, AutoCloseable {
     private void removed(Link link, Object[] before, Object @Nullable [] after) {
         Object[] key = Link.project(before, link.parentColumns);
         Object[] next = after == null ? null : Link.project(after, link.parentColumns);
-        if (Arrays.asList(key).contains(null) || (next != null && link.encode(key, 0).equals(link.encode(next, 0)))) {
+        if (Arrays.asList(key).contains(null) || (next != null && isUnchanged(link, key, next))) {
             return;
         }
         Removal removal = new Removal(link, after == null);
@@ -85,6 +87,22 @@ public final class Enforcer implements StoredRows.Listener, AutoCloseable {
                             ? key
                             : Stream.concat(Arrays.stream(key), Arrays.stream(next)).toArray());
         }
+    }
+
+    /** Returns whether an update needs no action. As in PostgreSQL, an equal number in another form is a change: 1.00 for 1.0, or 0 for -0. */
+    private static boolean isUnchanged(Link link, Object[] key, Object[] next) {
+        return link.encode(key, 0).equals(link.encode(next, 0))
+                && IntStream.range(0, key.length).allMatch(i -> haveSameForm(key[i], next[i]));
+    }
+
+    private static boolean haveSameForm(Object value, Object equal) {
+        if (value instanceof BigDecimal a && equal instanceof BigDecimal b) {
+            return Math.max(a.scale(), 0) == Math.max(b.scale(), 0);
+        }
+        if (value instanceof Number a && equal instanceof Number b && a.doubleValue() == 0) {
+            return Double.compare(a.doubleValue(), b.doubleValue()) == 0;
+        }
+        return true;
     }
 
     private static ForeignKey.Action actionOf(Removal removal) {

@@ -119,9 +119,12 @@ public final class Commands {
             statements.removeNamed();
             settings.resetAll();
             transaction.discardTemporary();
+            transaction.discardSequences();
             transaction.listeners().unlisten(null);
             transaction.locks().releaseAll();
             transaction.finish();
+        } else if (target.equals("SEQUENCES")) {
+            transaction.discardSequences();
         } else if (target.equals("TEMP")) {
             transaction.discardTemporary();
         }

@@ -285,6 +285,10 @@ public final class Transaction {
         return locks;
     }
 
+    void discardSequences() {
+        executor.discardSequences();
+    }
+
     /** Drops the session's temporary tables and views. */
     void discardTemporary() {
         if (state != State.DEFAULT) {

@@ -75,6 +75,10 @@ public final class TempSequence implements Sequence {
         state = new State(value, isCalled, isCalled ? Long.valueOf(value) : state.current, state.epoch);
     }
 
+    public synchronized void discardCurrent() {
+        state = new State(state.value, state.isCalled, null, state.epoch);
+    }
+
     public synchronized State state() {
         return state;
     }

@@ -77,6 +77,19 @@ final class ForeignKeysTest {
         assertEquals("5", run(a, "SELECT count(*) FROM c"));
     }
 
+    @Test
+    void anEqualKeyInAnotherFormCascades() {
+        succeed(a, "SET nokv.dialect = postgresql", "CREATE TABLE points (x float8, y numeric, PRIMARY KEY (x, y))",
+                "CREATE TABLE marks (x float8, y numeric, FOREIGN KEY (x, y) REFERENCES points ON UPDATE CASCADE)",
+                "CREATE TABLE pins (x float8, y numeric, FOREIGN KEY (x, y) REFERENCES points)",
+                "INSERT INTO points VALUES ('-0', 1.0)", "INSERT INTO marks SELECT * FROM points",
+                "INSERT INTO pins SELECT * FROM points", "UPDATE points SET x = '0'");
+        assertEquals("0 1.0", run(a, "SELECT x || ' ' || y FROM marks"));
+        succeed(a, "UPDATE points SET y = 1.00");
+        assertEquals("0 1.00", run(a, "SELECT x || ' ' || y FROM marks"));
+        assertEquals("-0 1.0", run(a, "SELECT x || ' ' || y FROM pins"));
+    }
+
     /** A large deletion does not lock its guards, so only the commits protect the children. */
     @ParameterizedTest
     @ValueSource(strings = {"BEGIN", READ_COMMITTED, REPEATABLE_READ})

@@ -49,3 +49,13 @@ SELECT nextval('own'), nextval('numbered_id_seq')
 ALTER SEQUENCE own INCREMENT 4
 ALTER SEQUENCE numbered_id_seq INCREMENT 4
 SELECT nextval('own'), nextval('numbered_id_seq')
+CREATE SEQUENCE narrowed AS integer MAXVALUE 100000
+ALTER SEQUENCE narrowed AS smallint MAXVALUE 20000
+SELECT data_type FROM information_schema.sequences WHERE sequence_name = 'narrowed'
+SELECT nextval('narrowed')
+DISCARD SEQUENCES
+!SELECT currval('narrowed')
+!SELECT currval('own')
+SELECT nextval('narrowed'), nextval('own')
+DISCARD ALL
+!SELECT currval('narrowed')
