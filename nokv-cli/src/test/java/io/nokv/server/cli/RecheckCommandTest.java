@@ -91,6 +91,13 @@ class RecheckCommandTest {
     }
 
     @Test
+    void theCaseOfTheHeaderIsIgnored() throws IOException {
+        Path list = list("csv", "name = 'unused'");
+        Files.writeString(list, Files.readString(list).replaceFirst("path", "PATH").replaceFirst("size", "Size"));
+        assertEquals(tree.resolve("unused") + "\0", recheck(list).expect(0).out());
+    }
+
+    @Test
     void aDamagedListPrintsNothing() throws IOException {
         Path list = list("csv", "name = 'unused'");
         String text = Files.readString(list);

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Signature;
@@ -39,28 +40,64 @@ final class SourceFunctions {
 
     /** Returns a version that has the changes of the source up to the call, or fails if the follower has set some of them aside. */
     private static long await(Execution x, String path, boolean isComplete) {
-        Followed at = resolve(x, path);
+        requireSerial(x);
+        long version = x.views().current().version();
+        if (x.paths().inodeOf(x.paths().mountOf(path), path, version) == null) {
+            awaitAncestor(x, path, version);
+            version = CallContext.current().withMaxStalenessMillis(0).call(() -> x.namespace().readVersion());
+        }
+        Followed at = resolve(x, path, version);
         Source asked = x.namespace().sources().change(at.mount, at.directory, new SourceChange.Request(isComplete));
-        long request = asked.requests().last();
-        NamespaceView view = x.views().current();
+        NamespaceView view = x.views().at(version);
         String below = asked.directory() == at.directory
                 ? ""
                 : SourceHealth.relativePath(view.pathOf(at.mount, asked.directory()),
                         view.pathOf(at.mount, at.directory));
+        String obstacle = awaitResponse(x, path, asked, isComplete).obstacle(asked.requests().last(), isComplete,
+                below);
+        if (obstacle != null) {
+            throw SqlState.WRONG_OBJECT_STATE.failure(path + " lacks changes of its source: "
+                    + obstacle + "; the column problems of the table sources lists all open problems");
+        }
+        return CallContext.current().withMaxStalenessMillis(0).call(() -> x.namespace().readVersion());
+    }
+
+    /**
+     * Waits for the nearest stored ancestor of a missing directory, which may be new in the source. It requests only the events, so that a
+     * misspelled path starts no needless comparison.
+     */
+    private static void awaitAncestor(Execution x, String path, long version) {
+        NamespacePath above = NamespacePath.parse(path, x.mount());
+        Long directory = null;
+        while (directory == null && above.path().length() > 1) {
+            above = above.parent();
+            directory = x.paths().inodeOf(above.mount(), above.path(), version);
+        }
+        if (directory == null) {
+            throw missing(path);
+        }
+        Source asked;
+        try {
+            asked = x.namespace().sources().change(above.mount(), directory, new SourceChange.Request(false));
+        } catch (NamespaceException e) {
+            throw e.reason() == Reason.NOT_FOUND ? missing(path) : e;
+        }
+        awaitResponse(x, path, asked, false);
+    }
+
+    /** Returns the state of the source once its follower has responded to the last request of {@code asked}. */
+    private static Source awaitResponse(Execution x, String path, Source asked, boolean isComplete) {
+        String mount = x.paths().mountOf(path);
+        long request = asked.requests().last();
         return CallContext.current().withMaxStalenessMillis(0).call(() -> {
             while (true) {
                 x.cancellation().sleep(POLL_NANOS);
-                Source source = x.namespace().sources().list(at.mount, 0).stream()
+                Source source = x.namespace().sources().list(mount, 0).stream()
                         .filter(each -> each.directory() == asked.directory() && each.requests().last() >= request)
                         .findFirst().orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND,
                                 "the source of " + path + " was dropped during the wait"));
                 if (source.isAnswered(request, isComplete)) {
-                    String obstacle = source.obstacle(request, isComplete, below);
-                    if (obstacle != null) {
-                        throw SqlState.WRONG_OBJECT_STATE.failure(path + " lacks changes of its source: "
-                                + obstacle + "; the column problems of the table sources lists all open problems");
-                    }
-                    return x.namespace().readVersion();
+                    return source;
                 }
             }
         });
@@ -81,16 +118,28 @@ final class SourceFunctions {
         return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
     }
 
-    private static Followed resolve(Execution x, String path) {
+    private static void requireSerial(Execution x) {
         if (x.isPart()) {
             throw SqlState.INVALID_TRANSACTION_STATE.failure(
                     "cannot use a source during a parallel scan; set max_parallel_workers_per_gather to 0");
         }
+    }
+
+    private static Followed resolve(Execution x, String path) {
+        requireSerial(x);
+        return resolve(x, path, x.views().current().version());
+    }
+
+    private static Followed resolve(Execution x, String path, long version) {
         String mount = x.paths().mountOf(path);
-        Long directory = x.paths().inodeOf(mount, path, x.views().current().version());
-        if (directory == null) {
-            throw new NamespaceException(Reason.NOT_FOUND, "there is no directory " + path);
+        Long directory = x.paths().inodeOf(mount, path, version);
+        if (directory == null || !x.views().at(version).getAttr(mount, directory).isDirectory()) {
+            throw missing(path);
         }
         return new Followed(mount, directory);
+    }
+
+    private static NamespaceException missing(String path) {
+        return new NamespaceException(Reason.NOT_FOUND, "there is no directory " + path);
     }
 }

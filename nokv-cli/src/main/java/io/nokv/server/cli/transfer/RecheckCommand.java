@@ -22,6 +22,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -71,13 +72,14 @@ public final class RecheckCommand implements Callable<Integer> {
                 InputFile input = new InputFile(
                         list.toString().equals("-") ? terminal.in() : Files.newInputStream(list))) {
             RowSource rows = input.rows(list.toString(), null, new InputOptions(Map.of("spaces", "keep"), false),
-                    cells -> cells.contains("path"), TemporarySpace.of(() -> {
+                    cells -> lowerCase(cells).contains("path"), TemporarySpace.of(() -> {
                         throw new InputException("it must be CSV or TSV, not Parquet");
                     }));
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                requireColumns(rows.columns());
+                List<String> columns = lowerCase(rows.columns());
+                requireColumns(columns);
                 try {
-                    check(check, rows.columns(), row);
+                    check(check, columns, row);
                 } catch (InputException | NamespaceException e) {
                     failed++;
                     terminal.err().println("cannot check line " + row.line() + ": " + e.getMessage());
@@ -103,6 +105,10 @@ public final class RecheckCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE,
                     "--cutoff must be a time with a zone, such as 2026-01-31T08:30Z, not " + cutoff);
         }
+    }
+
+    private static List<String> lowerCase(List<String> names) {
+        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     }
 
     private void requireColumns(List<String> columns) {

@@ -131,6 +131,24 @@ class SourceHealthTest {
     }
 
     @Test
+    void aWaitFindsADirectoryThatIsNotStoredYet() throws IOException, SQLException {
+        follow("--events", "none", "--compare-every", "1h");
+        Files.createFile(Files.createDirectories(tree.resolve("team/runs/1")).resolve("out"));
+        Files.createFile(tree.resolve("secret/unscanned"));
+        sql("SELECT wait_for_source('/src/team/runs/1')");
+        assertEquals(List.of("/src/team/own", "/src/team/runs/1/out"), sql(PATHS));
+        for (String path : List.of("/src/team/runs/2", "/src/team/own", "/src/team/own/x", "/elsewhere")) {
+            String message = assertThrows(SQLException.class, () -> sql("SELECT wait_for_source('" + path + "')"))
+                    .getMessage();
+            assertTrue(message.contains("there is no directory " + path), message);
+        }
+        exceedQuota("team");
+        Files.createFile(Files.createDirectories(tree.resolve("team/beside")).resolve("out"));
+        sql("SELECT wait_for_source('/src/team/beside')");
+        assertTrue(sql(PATHS).contains("/src/team/beside/out"));
+    }
+
+    @Test
     void theDoctorAndTheConsoleShowProblemsAndDeadFollowers() throws Exception {
         follow();
         exceedQuota("team");
