@@ -79,7 +79,9 @@ final class RandomRequests {
             entry("CreateConsumerRequest.name", Arguments::label), entry("DropConsumerRequest.name", Arguments::label),
             entry("consumer", Arguments::label), entry("reader", a -> a.oneIn(2) ? "" : "relay"),
             entry("allocated_bytes", Arguments::small), entry("birth_ns", Arguments::small),
-            entry("handle", Arguments::small),
+            entry("SourceFactsInfo.handle", Arguments::small), entry("Report.answered", Arguments::small),
+            entry("Progress.checkpoint", _ -> ""), entry("Progress.entries", Arguments::small),
+            entry("Progress.queued", Arguments::small), entry("Progress.started_at_ms", _ -> 0),
             entry("owner_name", Arguments::label), entry("group_name", Arguments::label),
             entry("last_event_at_ms", _ -> 0), entry("rejected_events", Arguments::small),
             entry("repaired_entries", Arguments::small), entry("since_ms", _ -> 0), entry("applied_request", _ -> 0),
@@ -113,7 +115,7 @@ final class RandomRequests {
             entry("file_end", Arguments::small), entry("reserve_table_ids", Arguments::small),
             entry("query", _ -> "SELECT 1"), entry("ViewColumn.type", _ -> "int"), entry("readers", _ -> "public"),
             entry("AddIndex.table", _ -> "files"), entry("IndexKey.column", _ -> "SIZE"),
-            entry("checked_draft", a -> a.oneIn(4) ? a.directory() : 0),
+            entry("checked_draft", a -> a.oneIn(4) ? a.directory() : 0), entry("origin", Arguments::directory),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}
