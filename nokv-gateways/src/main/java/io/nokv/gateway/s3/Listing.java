@@ -62,7 +62,8 @@ final class Listing {
             xml.put("KeyCount", found.size() + commonPrefixes.size());
             if (token != null) {
                 xml.put("ContinuationToken", token);
-            } else if (!after.isEmpty()) {
+            }
+            if (!after.isEmpty()) {
                 xml.put("StartAfter", name(request, KeyText.bytes(after)));
             }
             if (next != null) {

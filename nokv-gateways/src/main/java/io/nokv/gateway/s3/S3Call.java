@@ -19,7 +19,7 @@ enum S3Call {
     LIST_OBJECT_VERSIONS("versions prefix delimiter max-keys encoding-type key-marker version-id-marker",
             "x-amz-optional-object-attributes"),
     LIST_MULTIPART_UPLOADS("uploads prefix delimiter max-uploads encoding-type key-marker upload-id-marker", ""),
-    DELETE_OBJECTS("delete", Groups.BODY),
+    DELETE_OBJECTS("delete", Groups.BODY + Groups.DELETION),
     /** Also HeadObject. */
     GET_OBJECT("versionId partNumber response-cache-control response-content-disposition response-content-encoding "
             + "response-content-language response-content-type response-expires",
@@ -31,7 +31,8 @@ enum S3Call {
     PUT_OBJECT("", Groups.BODY + Groups.NEW_OBJECT + Groups.CONDITIONS),
     COPY_OBJECT("", Groups.SOURCE + Groups.NEW_OBJECT + Groups.CONDITIONS
             + "x-amz-metadata-directive x-amz-tagging-directive x-amz-checksum-algorithm"),
-    DELETE_OBJECT("versionId", Groups.CONDITIONS + "x-amz-if-match-size x-amz-if-match-last-modified-time"),
+    DELETE_OBJECT("versionId",
+            Groups.DELETION + Groups.CONDITIONS + "x-amz-if-match-size x-amz-if-match-last-modified-time"),
     CREATE_MULTIPART_UPLOAD("uploads", Groups.NEW_OBJECT + "x-amz-checksum-algorithm x-amz-checksum-type"),
     UPLOAD_PART("uploadId partNumber", Groups.BODY),
     UPLOAD_PART_COPY("uploadId partNumber", Groups.SOURCE + "x-amz-copy-source-range"),
@@ -45,6 +46,8 @@ enum S3Call {
         static final String BODY = "x-amz-trailer x-amz-decoded-content-length ";
         static final String NEW_OBJECT = ANY_METADATA + " x-amz-acl x-amz-storage-class x-amz-tagging ";
         static final String CONDITIONS = "if-match if-none-match if-unmodified-since ";
+        /** No object has a retention period, so bypassing it has no effect. */
+        static final String DELETION = "x-amz-bypass-governance-retention ";
         static final String SOURCE = "x-amz-copy-source x-amz-copy-source-if-match x-amz-copy-source-if-none-match "
                 + "x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since ";
     }

@@ -167,6 +167,30 @@ class S3RequestsTest {
     }
 
     @Test
+    void deletesAcceptTheHeaderThatBypassesRetention() throws Exception {
+        String bypass = "x-amz-bypass-governance-retention";
+        ok(send("PUT", "unlocked", "x"));
+        ok(send("DELETE", "unlocked", "", bypass, "true"));
+        fails("NoSuchKey", send("GET", "unlocked", ""));
+        ok(send("PUT", "unlocked", "x"));
+        ok(send("POST", "?delete", "<Delete><Object><Key>unlocked</Key></Object></Delete>", bypass, "true"));
+        fails("NoSuchKey", send("GET", "unlocked", ""));
+        fails("NotImplemented", send("PUT", "unlocked", "x", bypass, "true"));
+    }
+
+    @Test
+    void aContinuedListingReturnsItsStartAfter() throws Exception {
+        for (String key : List.of("paged-a", "paged-b", "paged-c")) {
+            ok(send("PUT", key, ""));
+        }
+        String query = "?list-type=2&prefix=paged-&max-keys=1&start-after=paged-a";
+        String token = get(query).split("</?NextContinuationToken>", -1)[1];
+        String page = get(query + "&continuation-token=" + token);
+        assertTrue(page.contains("<StartAfter>paged-a</StartAfter>"), page);
+        assertTrue(page.contains("<Key>paged-c</Key>"), page);
+    }
+
+    @Test
     void conditionalPutsLoseNoUpdate() throws Exception {
         int clients = 6;
         int increments = Tier.size(3, 100);
