@@ -3,14 +3,11 @@ package io.nokv.load.directory;
 import static java.util.Objects.requireNonNull;
 
 import io.nokv.base.spill.TemporarySpace;
-import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceScans;
-import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.directory.PathReader.Found;
@@ -19,8 +16,6 @@ import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.follow.Problems;
 import io.nokv.load.input.InputException;
-import io.nokv.load.labels.DisplacedEntries;
-import io.nokv.load.labels.FileIdentity;
 import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.FileStatus;
@@ -28,15 +23,9 @@ import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
-import io.nokv.load.tree.Displacement;
-import io.nokv.load.tree.ImportedXattrs;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
-import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeEdits;
-import io.nokv.load.tree.TreeSource;
-import io.nokv.load.tree.TreeWriter;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,8 +38,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -61,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * Mirrors a local tree. A path is deleted only if it is still absent at a second look, with the events up to then applied. So an entry that was renamed
  * just before the first look is renamed in the namespace too, and keeps its labels.
  */
-public final class LocalMirror implements Mirror, TreeSource {
+public final class LocalMirror implements Mirror {
     private static final int PATHS_PER_STEP = 5_000;
     /** More new directories than this are left to a comparison. */
     private static final int MAX_PENDING_DIRECTORIES = 100_000;
@@ -98,19 +85,17 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final TemporarySpace scratch;
     private final Problems problems;
     private final LoadOptions options;
-    private final LoadCounters counters = new LoadCounters();
+    private final LoadCounters counters;
     private final SourceCalls calls;
     private final DirectoryLister lister;
     private final String host;
     private final Checkpoint inherited;
-    private final MissingMounts missingMounts;
     private final LocalEntries entries;
     private final MountPoints mounts;
-    /** The directories without their file systems that the current write has met. */
-    private final Set<String> unmounted = new HashSet<>();
-    private final Failures failures = new Failures();
+    private final Callbacks callbacks = new Callbacks();
     private final MountTable mountTable = new MountTable();
     private final PathReader reader;
+    private final MirrorWriter writer;
     private final TreeEdits edits;
     private final IdentityMap identities;
     private final DirectoryMoves moves;
@@ -136,19 +121,11 @@ public final class LocalMirror implements Mirror, TreeSource {
     private final Set<String> released = new HashSet<>();
     private long releasedAt;
 
-    /** The comparison that makes the current write, and the entries of that write. */
-    private volatile @Nullable Comparison writer;
-    private volatile List<Found> writing = List.of();
-    /** The time of the hint that has led to the current write, or {@link Hints#NEVER} for a write of the comparison. */
-    private volatile long writeCause;
     private volatile boolean lacksAccessTimes;
     private volatile boolean isShared;
-    /** Whether another host has recorded the mounts, and no comparison has found them all on this one yet. */
-    private boolean isOtherHost;
     private long polled;
     /** No hint that is being applied is older. */
     private volatile long oldestHint = Hints.now();
-    private volatile boolean isSparse = true;
 
     /** Whether the limit of watches was reached since the start of the last comparison, and since the start of the one before. */
     private volatile boolean lacksWatches;
@@ -162,7 +139,6 @@ public final class LocalMirror implements Mirror, TreeSource {
         SourceScans scans = context.scans();
         this.host = host.name();
         this.inherited = Checkpoint.decode(scans == null ? "" : scans.progress().checkpoint());
-        this.isOtherHost = !inherited.host().isEmpty() && !inherited.host().equals(host.name());
         this.source = source;
         this.context = context;
         this.scratch = scratch;
@@ -171,20 +147,22 @@ public final class LocalMirror implements Mirror, TreeSource {
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
         this.calls = new SourceCalls(entries, mountTable, host.opener(), host.hangMillis());
-        this.missingMounts = new MissingMounts(context.namespace(), entries,
-                entry -> calls.call(call -> MissingMounts.isEmpty(call.at(BytePaths.of(entry.path)), entries, entry)));
         this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
-        this.reader = new PathReader(source, entries, calls, mounts, failures);
-        this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
-        this.identities = new IdentityMap(edits, scans == null ? null : context.namespace().sources(), scratch);
+        this.reader = new PathReader(source, entries, calls, mounts, callbacks);
+        this.writer = new MirrorWriter(source, context, options, entries, calls, mounts, reader, comparisons, unsettled,
+                callbacks, scratch);
+        writer.isOtherHost = !inherited.host().isEmpty() && !inherited.host().equals(host.name());
+        this.counters = writer.counters;
+        this.edits = writer.edits;
+        this.identities = writer.identities;
         this.renames = new Renames(edits, entries, this::status, watching == Watching.NONE);
-        this.moves = new DirectoryMoves(identities, reader, edits, entries, this::hasStableInodes,
+        this.moves = new DirectoryMoves(identities, reader, edits, entries, writer::hasStableInodes,
                 found -> renames.apply(found, problems, this::setAside));
         this.recent = new RecentMoves(
                 () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities));
         this.arrivals = newSweep();
         this.watches = watching == Watching.NONE ? null : new WatchTree(context.hints());
-        this.lister = new DirectoryLister(calls, entries, watches, failures, () -> {
+        this.lister = new DirectoryLister(calls, entries, watches, callbacks, () -> {
             lacksWatches = true;
             problems.setCondition(UNWATCHED, "", "only comparisons find the changes in some directories, because the"
                     + " limit of watches is reached; raise fs.inotify.max_user_watches", false);
@@ -201,7 +179,7 @@ public final class LocalMirror implements Mirror, TreeSource {
                 - (TimeUnit.NANOSECONDS.toMillis(Hints.now() - time) << Identifiers.VERSION_LOGICAL_BITS);
     }
 
-    private final class Failures implements PathReader.Failures {
+    private final class Callbacks implements MirrorWriter.Owner {
         @Override
         public void unreadable(String path, PosixException cause) {
             String tree = Objects.requireNonNullElse(calls.hungTree(path), path);
@@ -218,6 +196,21 @@ public final class LocalMirror implements Mirror, TreeSource {
         public void unmounted(String path) {
             comparisons.values().forEach(each -> each.lacksMounts = true);
             LocalMirror.this.unreadable(path, MissingMounts.message(entries.shown(BytePaths.bytes(path))), false);
+        }
+
+        @Override
+        public void conflict(String path, String cause) {
+            LocalMirror.this.unreadable(path, cause, true);
+        }
+
+        @Override
+        public MovedLabels labelsFor(long since) {
+            return recent.labelsFor(since);
+        }
+
+        @Override
+        public boolean hasArrivals() {
+            return hasArrivals;
         }
     }
 
@@ -310,8 +303,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     @Override
     public void apply(Hints.Batch batch) {
-        writeCause = batch.since();
-        writer = null;
+        writer.startBatch(batch.since());
         renames.apply(batch.moves(), problems, this::setAside);
         batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(PATHS_PER_STEP)).forEach(paths -> {
             State state = reader.read(paths);
@@ -340,101 +332,16 @@ public final class LocalMirror implements Mirror, TreeSource {
         }
     }
 
-    /**
-     * Writes the found entries, and notes the absent ones for a second read.
-     *
-     * @param since the time of the hint that has led to the write, or {@link Hints#NEVER} for a write of {@code comparison}
-     * @param hasFewNames see {@link #isSparse}
-     */
+    /** Calls {@link MirrorWriter#write}, and notes the absent entries for a second read. */
     private void write(State state, long since, @Nullable Comparison comparison, boolean hasFewNames) {
-        writeCause = since;
-        writer = comparison;
-        writing = state.found();
-        unmounted.clear();
-        Consumer<String> rescan = comparison != null
-                ? comparison::add
-                : path -> context.hints().add(path, true, Math.min(since, Hints.now()));
+        writer.write(state, since, comparison, hasFewNames, moves);
         boolean isSubtree = comparison != null && !comparison.scan.root().isEmpty();
-        Map<String, Entry> stored = moves.apply(state, state.found().stream()
-                .filter(found -> isSubtree || found.entry().isDirectory() || LinkedNames.isLinked(found))
-                .map(Found::path).toList(), rescan);
-        Set<String> related = new LinkedNames(identities, reader).join(state, stored);
-        if (isSubtree) {
-            // A new file may have come from outside the subtree, where its labels are.
-            identities.find(
-                    state.found().stream()
-                            .filter(found -> !found.entry().isDirectory() && (!stored.containsKey(found.path())
-                                    || found.entry().hasOtherIdentityThan(stored.get(found.path()).attributes())))
-                            .map(found -> IdentityMap.identityOf(found.status())).toList(),
-                    (_, match) -> related.add(match.path()));
-        }
-        state.found().forEach(found -> prepare(found, state));
-        isSparse = hasFewNames;
-        try {
-            if (new FoundWrites(state, edits, problems,
-                    () -> new TreeWriter(context.namespace(), context.target(), options, this, counters)).run()) {
-                if (unmounted.isEmpty()) {
-                    related.forEach(rescan);
-                }
-            } else {
-                for (Comparison each : comparisons.values()) {
-                    each.lacksEntries = true;
-                    problems.setAside().keySet().stream().filter(path -> BytePaths.isWithin(path, each.scan.root()))
-                            .forEach(each.unfinished::add);
-                }
-            }
-        } finally {
-            isSparse = true;
-        }
-        if (isOtherHost) {
-            keepAbsentMounts(state);
-        }
-        for (String point : unmounted) {
-            state.unscanned().put(point, SourceFacts.ScanState.UNREAD);
-            state.absent().removeIf(path -> BytePaths.isWithin(path, point));
-            state.directories().keySet().removeIf(path -> BytePaths.isWithin(path, point));
-        }
-        edits.setScanStates(state.unscanned());
         state.absent().forEach(problems::forget);
         state.absent().removeIf(path -> since != Hints.NEVER && (kept.contains(path) || released.contains(path)));
         Absence absence = new Absence(Hints.now(), since, comparison);
         state.absent().forEach(path -> absences.merge(path, absence,
                 (old, _) -> new Absence(old.seen, Math.min(old.since, since),
                         isSubtree || old.finder == null ? comparison : old.finder)));
-    }
-
-    private void prepare(Found found, State state) {
-        PathEntry entry = found.entry();
-        identities.add(entry);
-        if (entry.isDirectory() && state.unscanned().containsKey(found.path())) {
-            entry.scanState = state.unscanned().remove(found.path());
-        }
-        if (entry.hasAllXattrs) {
-            entry.hasAllXattrs = false;
-            entry.listsXattrs = true;
-            entry.xattrs = ImportedXattrs.withList(entry.xattrs);
-        }
-    }
-
-    /** A host that lacks a mount may also lack its mount point, and the directories above that. */
-    private void keepAbsentMounts(State state) {
-        storedOf(state, state.absent()).forEach((path, stored) -> {
-            BiConsumer<String, Entry> check = (point, entry) -> {
-                if (entry.attributes().facts().isMountPoint() && !mounts.wasSeenHere(point)
-                        && !source.forgottenMounts().contains(point)
-                        && !edits.isEmpty(entry.inode())) {
-                    failures.unmounted(point);
-                    unmounted.add(path);
-                }
-            };
-            check.accept(path, stored);
-            if (stored.attributes().isDirectory()) {
-                edits.scanDirectories(path, (point, entry) -> {
-                    check.accept(point, entry);
-                    return !unmounted.contains(path);
-                });
-            }
-        });
     }
 
     /** Deletes the paths that are absent again. Returns false if none is due. */
@@ -449,7 +356,7 @@ public final class LocalMirror implements Mirror, TreeSource {
         long since = Hints.NEVER;
         Map<String, Entry> gone = new HashMap<>();
         Map<Comparison, Map<String, Entry>> unexplained = new HashMap<>();
-        Map<String, Entry> stored = storedOf(state, due);
+        Map<String, Entry> stored = writer.storedOf(state, due);
         Comparison whole = comparisons.get("");
         Comparison anyFinder = null;
         for (String path : due) {
@@ -484,18 +391,7 @@ public final class LocalMirror implements Mirror, TreeSource {
 
     private void removeAbsent(List<String> paths) {
         State state = reader.read(paths);
-        remove(state, storedOf(state, paths), paths, Hints.now(), null);
-    }
-
-    /** Returns the stored entries of those paths that are absent in the source. */
-    private Map<String, Entry> storedOf(State state, Collection<String> paths) {
-        List<String> absent = new ArrayList<>(state.absent());
-        absent.retainAll(new HashSet<>(paths));
-        Map<String, Entry> stored = edits.find(absent);
-        Map<String, Entry> wanted = new HashMap<>();
-        absent.stream().filter(stored::containsKey).forEach(path -> wanted.put(path, stored.get(path)));
-        wanted.entrySet().removeIf(entry -> DisplacedEntries.isDirectory(entry.getKey(), entry.getValue()));
-        return wanted;
+        remove(state, writer.storedOf(state, paths), paths, Hints.now(), null);
     }
 
     /** Deletes entries, and then gives their directories the times of the source. */
@@ -647,7 +543,7 @@ public final class LocalMirror implements Mirror, TreeSource {
         comparisons.remove(comparison.scan.root());
         if (comparison.scan.root().isEmpty()) {
             finished = comparison;
-            isOtherHost &= comparison.lacksMounts || comparison.isPartial;
+            writer.isOtherHost &= comparison.lacksMounts || comparison.isPartial;
             clearConditions(comparison.scan.start());
             checkFileSystems();
         }
@@ -721,7 +617,7 @@ public final class LocalMirror implements Mirror, TreeSource {
                         .orElse(0),
                 all.stream().mapToLong(each -> each.entries).sum(),
                 all.stream().mapToLong(each -> each.sweep.queued()).sum(),
-                new Checkpoint(isOtherHost ? SEVERAL_HOSTS : host, saved).encode());
+                new Checkpoint(writer.isOtherHost ? SEVERAL_HOSTS : host, saved).encode());
     }
 
     @Override
@@ -763,101 +659,6 @@ public final class LocalMirror implements Mirror, TreeSource {
     @Override
     public String memo() {
         return mounts.memo();
-    }
-
-    @Override
-    public void conflict(PathEntry entry, String cause) {
-        unreadable(BytePaths.of(entry.path), cause, true);
-    }
-
-    @Override
-    public void displaces(String path, Entry stored, List<Xattr> storedLabels, Displacement how, long heir) {
-        Comparison comparison = writer;
-        if (comparison != null && isOpen(comparison)) {
-            comparison.labels.displace(path, stored, storedLabels, how, heir, true);
-        } else {
-            recent.labelsFor(writeCause).displace(path, stored, storedLabels, how, heir,
-                    hasArrivals || hasOtherName(stored));
-        }
-    }
-
-    /** Returns whether the file of an entry is stored, or being stored, at another path that is no editor's backup. */
-    private boolean hasOtherName(Entry stored) {
-        SourceFacts facts = stored.attributes().facts();
-        List<String> paths = new ArrayList<>(
-                writing.stream().filter(found -> found.status().inode() == facts.inode()).map(Found::path).toList());
-        identities.find(List.of(new Sources.Identity(facts.inode(), facts.birthNs())), (_, match) -> {
-            if (match.entry().inode() != stored.inode()) {
-                paths.add(match.path());
-            }
-        });
-        return facts.inode() == 0 || paths.stream().anyMatch(path -> FileIdentity.originalOf(path).isEmpty());
-    }
-
-    @Override
-    public boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
-        if (!missingMounts.isMissing(entry, stored) && !(isOtherHost && missingMounts.wasCovered(entry, stored))) {
-            return false;
-        }
-        String message = MissingMounts.message(entries.shown(entry.path));
-        if (entry.path.length == 0) {
-            throw new InputException(message);
-        }
-        unmounted.add(BytePaths.of(entry.path));
-        failures.unmounted(BytePaths.of(entry.path));
-        return true;
-    }
-
-    @Override
-    public void beforeCommit() {
-        unsettled.forEach(MovedLabels::flush);
-    }
-
-    @Override
-    public boolean hasStableInodes(PathEntry entry) {
-        return calls.test(BytePaths.of(entry.path), _ -> entries.hasStableInodes(entry));
-    }
-
-    @Override
-    public boolean isSparse() {
-        return isSparse;
-    }
-
-    @Override
-    public boolean comparesCtime() {
-        return true;
-    }
-
-    /** A label gives the stored entry a later ctime. To reset it would be a change, which a worker that sets labels would then get again. */
-    @Override
-    public boolean isOtherCtime(long ofSourceNs, long storedNs) {
-        return ofSourceNs > storedNs;
-    }
-
-    @Override
-    public boolean replacesFilesByDirectories() {
-        return true;
-    }
-
-    @Override
-    public boolean keepsLabels() {
-        return true;
-    }
-
-    @Override
-    public void adjustContent(PathEntry entry, Content stored) {
-        entries.adjustContent(entry, stored);
-    }
-
-    @Override
-    public boolean pinsMtimes() {
-        return true;
-    }
-
-    /** A directory goes in one step, so a large one does not delay other changes. */
-    @Override
-    public Deletion deletion() {
-        return Deletion.TRASH_DIRECTORIES;
     }
 
     @Override

@@ -5,21 +5,19 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.load.labels.Candidate.Role;
 import io.nokv.load.labels.LabelChanges.Kind;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -44,39 +42,10 @@ import org.jspecify.annotations.Nullable;
 public final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
     private static final int BATCH = 1_000;
-    private static final int BATCH_BYTES = 1 << 20;
     /** The last byte of the key of an identified departure that has come from the log. */
     private static final byte REPLAYED = 2;
     private static final int FILTER_BITS = 1 << 22;
-    private static final Displacement[] DISPLACEMENTS = Displacement.values();
     private static final FileIdentity[] IDENTITIES = FileIdentity.values();
-    private static final Role[] ROLES = Role.values();
-
-    /** The order of the constants is stored in the log. */
-    private enum Role {
-        ARRIVAL, DEPARTURE,
-        /** The departure of a file with the {@link InheritedLabels} of an earlier departure. */
-        SECOND_DEPARTURE
-    }
-
-    /**
-     * A departure or an arrival.
-     *
-     * @param how null for an arrival and for an absent path
-     * @param heir the inode that has the labels after a displacement; otherwise the same as {@code inode}
-     * @param millis the time of an arrival's creation or last change; for a departure, the earliest such time that an arrival may have
-     * @param storedMillis the time of the entry's last change
-     */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Candidate(byte[] key, Role role, @Nullable Displacement how, long millis, long storedMillis,
-            long inode, long heir, FileType type, long ctimeNs, String path, List<Xattr> labels) {
-        boolean isArrival() {
-            return role == Role.ARRIVAL;
-        }
-    }
-
-    /** A departure whose labels are adopted by the entry that is at a path in the end. */
-    private record AtPath(String path, Candidate departure) {}
 
     private final TreeEdits edits;
     private final long startMillis;
@@ -92,13 +61,12 @@ public final class MovedLabels implements AutoCloseable {
     private boolean hasNewDepartures;
     private final LabelChanges changes;
     private final InheritedLabels inherited = new InheritedLabels();
+    private final MoveMatcher matcher;
     private final DisplacedEntries displaced;
     private final Set<MovedLabels> unsettled;
     /** The kinds of identity that departures have, and a hash filter of their source inodes. */
     private final Set<FileIdentity> identities = EnumSet.noneOf(FileIdentity.class);
     private final BitSet sourceInodes = new BitSet();
-    private final List<AtPath> atPaths = new ArrayList<>();
-    private long atPathBytes;
     /** No entry that was created before this time can be the arrival of an unidentified departure. */
     private long earliestMillis = Long.MAX_VALUE;
     private @Nullable Boolean canScan;
@@ -126,7 +94,8 @@ public final class MovedLabels implements AutoCloseable {
         this.unidentified = new ExternalSorter(scratch, SORT_BYTES);
         this.kept = new ExternalSorter(scratch, SORT_BYTES);
         this.changes = new LabelChanges(edits, scratch);
-        this.startMillis = millisOf(version);
+        this.matcher = new MoveMatcher(edits, identified, unidentified, inherited, changes);
+        this.startMillis = Candidate.millisOf(version);
         unsettled.add(this);
     }
 
@@ -161,8 +130,8 @@ public final class MovedLabels implements AutoCloseable {
     /** Writes a departure to the log. */
     private void log(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how, long heir) {
         FileIdentity identity = FileIdentity.of(of);
-        byte[] record = logRecord(keyOf(identity, of, Role.DEPARTURE, path).toBytes(),
-                candidate(of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels));
+        byte[] record = logRecord(Candidate.keyOf(identity, of, Role.DEPARTURE, path).toBytes(),
+                Candidate.of(of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels));
         if (how == null || how == Displacement.DELETED) {
             hasDeleted = true;
             displaced.addRequired(record);
@@ -177,7 +146,7 @@ public final class MovedLabels implements AutoCloseable {
         ByteReader numbers = new ByteReader(key, FileIdentity.INODE_OFFSET, 2 * Long.BYTES);
         ByteWriter out = new ByteWriter().u8(identity.ordinal()).u64(numbers.u64())
                 .u64(identity == FileIdentity.BIRTH ? numbers.u64() : 0).bytes(key);
-        write(departure, out);
+        Candidate.write(departure, out);
         return out.toBytes();
     }
 
@@ -187,28 +156,29 @@ public final class MovedLabels implements AutoCloseable {
         FileIdentity identity = IDENTITIES[in.u8()];
         long sourceInode = in.u64();
         long birthNs = in.u64();
-        Candidate logged = decode(in.bytes(), in);
+        Candidate logged = Candidate.decode(in.bytes(), in);
         if (identity != FileIdentity.ATTRIBUTES) {
-            logged.key[FileIdentity.KEY_BYTES] = REPLAYED;
+            logged.key()[FileIdentity.KEY_BYTES] = REPLAYED;
         }
-        long heir = logged.heir;
+        long heir = logged.heir();
         if (heir == 0) {
-            Entry successor = edits.find(List.of(logged.path)).get(logged.path);
-            heir = successor == null ? logged.inode : successor.inode();
+            Entry successor = edits.find(List.of(logged.path())).get(logged.path());
+            heir = successor == null ? logged.inode() : successor.inode();
         }
-        add(identity, new ByteWriter().raw(logged.key), new Candidate(logged.key, logged.role, logged.how,
-                logged.millis, logged.storedMillis, logged.inode, heir, logged.type, logged.ctimeNs, logged.path,
-                logged.labels));
+        add(identity, new ByteWriter().raw(logged.key()), new Candidate(logged.key(), logged.role(), logged.how(),
+                logged.millis(), logged.storedMillis(), logged.inode(), heir, logged.type(), logged.ctimeNs(),
+                logged.path(),
+                logged.labels()));
         identities.add(identity);
-        hasDeleted |= logged.how == null || logged.how == Displacement.DELETED;
+        hasDeleted |= logged.how() == null || logged.how() == Displacement.DELETED;
         if (identity == FileIdentity.ATTRIBUTES) {
-            earliestMillis = Math.min(earliestMillis, logged.millis);
+            earliestMillis = Math.min(earliestMillis, logged.millis());
         } else {
             want(sourceInode, birthNs);
-            if (logged.role == Role.SECOND_DEPARTURE) {
-                inherited.contest(logged.inode);
-            } else if (logged.how == Displacement.INHERITED) {
-                inherited.add(heir, sourceInode, birthNs, logged.labels);
+            if (logged.role() == Role.SECOND_DEPARTURE) {
+                inherited.contest(logged.inode());
+            } else if (logged.how() == Displacement.INHERITED) {
+                inherited.add(heir, sourceInode, birthNs, logged.labels());
             }
         }
     }
@@ -216,10 +186,6 @@ public final class MovedLabels implements AutoCloseable {
     /** Makes the log durable. Call it before each transaction that may overwrite or delete a displaced entry. */
     public void flush() {
         displaced.flush();
-    }
-
-    private static long millisOf(long version) {
-        return version >>> Identifiers.VERSION_LOGICAL_BITS;
     }
 
     /** Records absent entries, and returns those that have no label on or below them. The others are kept for {@link #removeKept}. */
@@ -330,7 +296,7 @@ public final class MovedLabels implements AutoCloseable {
 
     /** Returns the earliest time at which an arrival of a departing entry may have been stored. */
     private long earliestArrival(Attributes of, @Nullable Displacement how) {
-        long stored = millisOf(of.version());
+        long stored = Candidate.millisOf(of.version());
         if (identityOf(of) == FileIdentity.ATTRIBUTES) {
             return Math.min(startMillis, stored);
         }
@@ -397,7 +363,7 @@ public final class MovedLabels implements AutoCloseable {
         if (of.facts().inode() == 0 && (path + "/").startsWith(DisplacedEntries.PATH + "/")) {
             return;
         }
-        long changed = millisOf(of.version());
+        long changed = Candidate.millisOf(of.version());
         long created = TimeUnit.NANOSECONDS.toMillis(of.createdNs());
         for (FileIdentity identity : identities) {
             if (identity != FileIdentity.ATTRIBUTES) {
@@ -419,49 +385,14 @@ public final class MovedLabels implements AutoCloseable {
 
     private void add(FileIdentity identity, Attributes of, Role role, @Nullable Displacement how, long millis,
             long heir, String path, List<Xattr> labels) {
-        add(identity, keyOf(identity, of, role, path), candidate(of, role, how, millis, heir, path, labels));
+        add(identity, Candidate.keyOf(identity, of, role, path),
+                Candidate.of(of, role, how, millis, heir, path, labels));
     }
 
     private void add(FileIdentity identity, ByteWriter key, Candidate candidate) {
         int keyLength = key.size();
-        write(candidate, key);
+        Candidate.write(candidate, key);
         (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(key.array(), keyLength, key.size());
-    }
-
-    /** The key of an identified candidate puts arrivals first. That of another ends with the names of its path, the last one first. */
-    private static ByteWriter keyOf(FileIdentity identity, Attributes of, Role role, String path) {
-        ByteWriter out = identity.key(of);
-        if (identity == FileIdentity.ATTRIBUTES) {
-            List.of(path.split("/", -1)).reversed().forEach(name -> out.raw(BytePaths.bytes(name)).u8(0));
-        } else {
-            out.u8(role == Role.ARRIVAL ? 0 : 1);
-        }
-        return out;
-    }
-
-    /** Returns a candidate without its key. */
-    private static Candidate candidate(Attributes of, Role role, @Nullable Displacement how, long millis, long heir,
-            String path, List<Xattr> labels) {
-        return new Candidate(new byte[0], role, how, millis, millisOf(of.version()), of.inode(), heir, of.type(),
-                of.ctimeNs(), path, labels);
-    }
-
-    @SuppressWarnings("EnumOrdinal") // The documentation of both enums fixes their order.
-    private static void write(Candidate of, ByteWriter out) {
-        out.u8(of.role.ordinal()).u8(of.how == null ? 0 : 1 + of.how.ordinal()).u64(of.millis).u64(of.storedMillis)
-                .u64(of.inode).u64(of.heir).u8(of.type.code()).u64(of.ctimeNs).bytes(BytePaths.bytes(of.path));
-        LabelChanges.write(of.labels, out);
-    }
-
-    private static Candidate decode(ExternalSorter.Cursor at) {
-        return decode(at.key(), new ByteReader(at.value()));
-    }
-
-    private static Candidate decode(byte[] key, ByteReader in) {
-        Role role = ROLES[in.u8()];
-        int how = in.u8();
-        return new Candidate(key, role, how == 0 ? null : DISPLACEMENTS[how - 1], in.u64(), in.u64(), in.u64(),
-                in.u64(), FileType.ofCode(in.u8()), in.u64(), BytePaths.of(in.bytes()), LabelChanges.read(in));
     }
 
     /** Returns whether an absent entry is kept for its labels. */
@@ -490,9 +421,7 @@ public final class MovedLabels implements AutoCloseable {
             hasScanned = true;
         }
         if (!hasMatched) {
-            matchIdentified();
-            matchUnidentified();
-            resolvePaths();
+            matcher.match();
             hasMatched = true;
         }
         changes.commit(received == null ? (_, _) -> {} : received);
@@ -524,22 +453,22 @@ public final class MovedLabels implements AutoCloseable {
      */
     public synchronized boolean postpone(boolean keepsEarlier) {
         boolean[] isOutdated = {!keepsEarlier || hasNewDepartures || identities.isEmpty()};
-        forEachDeparture((departure, arrivals) -> isOutdated[0] |= isSettled(departure, arrivals));
+        matcher.forEachDeparture((departure, arrivals) -> isOutdated[0] |= matcher.isSettled(departure, arrivals));
         if (!isOutdated[0]) {
             return true;
         }
         DisplacedEntries next = new DisplacedEntries(edits);
         try {
-            forEachDeparture((departure, arrivals) -> {
-                if (!isSettled(departure, arrivals)
-                        && (keepsEarlier || departure.key[FileIdentity.KEY_BYTES] != REPLAYED)) {
-                    next.addRequired(logRecord(departure.key, departure));
+            matcher.forEachDeparture((departure, arrivals) -> {
+                if (!matcher.isSettled(departure, arrivals)
+                        && (keepsEarlier || departure.key()[FileIdentity.KEY_BYTES] != REPLAYED)) {
+                    next.addRequired(logRecord(departure.key(), departure));
                 }
             });
             for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
-                Candidate candidate = decode(cursor);
-                if (keepsEarlier && !candidate.labels.isEmpty()) {
-                    next.addRequired(logRecord(candidate.key, candidate));
+                Candidate candidate = Candidate.decode(cursor);
+                if (keepsEarlier && !candidate.labels().isEmpty()) {
+                    next.addRequired(logRecord(candidate.key(), candidate));
                 }
             }
             next.flushRequired();
@@ -552,151 +481,6 @@ public final class MovedLabels implements AutoCloseable {
         }
         displaced.remove();
         return true;
-    }
-
-    private boolean isSettled(Candidate departure, List<Candidate> arrivals) {
-        return (departure.role == Role.SECOND_DEPARTURE && inherited.isClaimed(departure.inode))
-                || arrivals.stream().anyMatch(arrival -> hasMovedTo(departure, arrival)
-                        || (departure.how != null && arrival.inode == departure.heir));
-    }
-
-    private void matchIdentified() {
-        if (inherited.isAnyContested()) {
-            forEachDeparture((departure, arrivals) -> {
-                if (departure.role == Role.DEPARTURE && arrivals.stream()
-                        .anyMatch(arrival -> arrival.inode == departure.heir || hasMovedTo(departure, arrival))) {
-                    inherited.claim(departure.heir);
-                }
-            });
-        }
-        forEachDeparture((departure, arrivals) -> {
-            if (departure.role == Role.DEPARTURE || !inherited.isClaimed(departure.inode)) {
-                settle(departure, arrivals.stream().filter(arrival -> hasMovedTo(departure, arrival)).toList());
-            } else if (departure.heir != departure.inode) {
-                // The first departure releases the labels of its own heir, but not this copy.
-                changes.add(departure.heir, Kind.RELEASE, departure.labels);
-            }
-        });
-    }
-
-    /** Visits each identified departure, with the entries that have its identity. A file with several names can have several of both. */
-    private void forEachDeparture(BiConsumer<Candidate, List<Candidate>> visitor) {
-        List<Candidate> arrivals = new ArrayList<>();
-        for (ExternalSorter.Cursor cursor = identified.cursor(); cursor.next();) {
-            Candidate next = decode(cursor);
-            if (!arrivals.isEmpty() && sharedNames(arrivals.getFirst().key, next.key) < 0) {
-                arrivals.clear();
-            }
-            if (next.isArrival()) {
-                arrivals.add(next);
-            } else {
-                visitor.accept(next, arrivals);
-            }
-        }
-    }
-
-    /** A file that an editor keeps as its backup has not moved. */
-    private static boolean hasMovedTo(Candidate departure, Candidate arrival) {
-        // An interrupted run may have stored the new path. A rename sets the ctime, whereas a snapshot keeps it.
-        boolean wasRenamed = arrival.millis >= departure.storedMillis && arrival.ctimeNs > departure.ctimeNs;
-        return arrival.inode != departure.heir && (arrival.millis >= departure.millis || wasRenamed)
-                && (departure.how == null || departure.type != FileType.FILE
-                        || !FileIdentity.originalOf(arrival.path).equals(departure.path));
-    }
-
-    private void settle(Candidate departure, List<Candidate> arrivals) {
-        // Inherited labels do not replace those that the file has brought along.
-        Kind atNewPath = departure.role == Role.DEPARTURE ? Kind.RECEIVE : Kind.ADOPT;
-        arrivals.forEach(arrival -> changes.add(arrival.inode, atNewPath, departure.labels));
-        switch (departure.how) {
-            case INHERITED ->
-                changes.add(departure.heir, arrivals.isEmpty() ? Kind.YIELD : Kind.RELEASE, departure.labels);
-            case SEPARATED, DELETED -> {
-                if (arrivals.isEmpty()) {
-                    addAtPath(departure.path, departure);
-                }
-            }
-            case null -> {
-                // The labels have followed a file to its backup if the editor was slow to create the new one.
-                String original = FileIdentity.originalOf(departure.path);
-                if (arrivals.isEmpty() && !original.isEmpty() && departure.type == FileType.FILE) {
-                    addAtPath(original, departure);
-                }
-            }
-        }
-    }
-
-    private void addAtPath(String path, Candidate departure) {
-        atPaths.add(new AtPath(path, departure));
-        atPathBytes += departure.labels.stream().mapToLong(label -> label.value().length).sum();
-        if (atPaths.size() >= BATCH || atPathBytes >= BATCH_BYTES) {
-            resolvePaths();
-        }
-    }
-
-    private void resolvePaths() {
-        Map<String, Entry> stored = edits.find(atPaths.stream().map(AtPath::path).toList());
-        for (AtPath change : atPaths) {
-            Entry entry = stored.get(change.path);
-            Candidate departure = change.departure;
-            // The successor of a backup is written after the rename, which has set the backup's ctime.
-            if (entry != null && entry.attributes().type() == departure.type
-                    && (departure.how != null || entry.attributes().mtimeNs() >= departure.ctimeNs)) {
-                changes.add(entry.inode(), Kind.ADOPT, departure.labels);
-            }
-        }
-        atPaths.clear();
-        atPathBytes = 0;
-    }
-
-    /**
-     * Pairs the entries that have the same attributes. If there are more than two, a pair must have a longer common end of their paths than either has
-     * with any other entry. In the order of the keys, the entry with the longest common end is a neighbour.
-     */
-    private void matchUnidentified() {
-        Candidate first = null;
-        Candidate second = null;
-        int before = -1;
-        int shared = -1;
-        for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
-            // The sort is stable, so of the records of one path, that of the departure comes first.
-            if (second != null && Arrays.equals(second.key, cursor.key())) {
-                if (second.how != null && !second.isArrival() && decode(cursor).isArrival()) {
-                    addAtPath(second.path, second);
-                }
-                continue;
-            }
-            Candidate next = decode(cursor);
-            int after = second == null ? -1 : sharedNames(second.key, next.key);
-            if (first != null && second != null && shared > Math.max(before, after)) {
-                pair(first, second);
-            }
-            first = second;
-            second = next;
-            before = shared;
-            shared = after;
-        }
-        if (first != null && second != null && shared > before) {
-            pair(first, second);
-        }
-    }
-
-    private void pair(Candidate a, Candidate b) {
-        Candidate departure = a.isArrival() ? b : a;
-        Candidate arrival = a.isArrival() ? a : b;
-        if (a.isArrival() != b.isArrival() && !departure.labels.isEmpty() && arrival.millis >= departure.millis) {
-            changes.add(arrival.inode, Kind.RECEIVE, departure.labels);
-        }
-    }
-
-    /** Returns the number of last names that two keys share, or -1 if their identities differ. */
-    private static int sharedNames(byte[] a, byte[] b) {
-        int common = Arrays.equals(a, b) ? a.length : Arrays.mismatch(a, b);
-        int names = 0;
-        for (int i = FileIdentity.KEY_BYTES; i < common; i++) {
-            names += a[i] == 0 ? 1 : 0;
-        }
-        return common < FileIdentity.KEY_BYTES ? -1 : names;
     }
 
     /** Passes the paths of the kept entries to {@code remove}, in batches. Call it after {@link #moveLabels}. It holds no lock meanwhile. */
