@@ -15,7 +15,7 @@ class KeysClauseTest {
             "/* RETURNING */ INSERT INTO entries VALUES (1) ; /* a */|"
                     + "/* RETURNING */ INSERT INTO entries VALUES (1) RETURNING inode ; /* a */",
             "INSERT INTO entries VALUES (1) RETURNING name|INSERT INTO entries VALUES (1) RETURNING name",
-            "INSERT INTO mounts VALUES ('a')|INSERT INTO mounts VALUES ('a')",
+            "INSERT INTO mounts VALUES ('a')|INSERT INTO mounts VALUES ('a') /* nokv: return generated keys */",
             "UPDATE entries SET size = 1|UPDATE entries SET size = 1", "SELECT 1|SELECT 1", "'open|'open", "/*|/*"})
     void theInodeOfAnInsert(String sql, String wanted) {
         assertEquals(wanted, KeysClause.of(sql).with(null));
