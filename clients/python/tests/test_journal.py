@@ -118,5 +118,8 @@ class SourceTest(MountCase):
         self.assertReason("CONDITION_FAILED", waiting.result)
         source = client.sources()[0]
         self.assertEqual(("big", 2, None), (source.problems[0].path, source.rejected_events, source.repaired_entries))
+        facts = pb.SourceFactsInfo(inode=7, mapped=True)
+        client._call("SetAttr", pb.SetAttrRequest(mount=client.mount, inode=client.create("/index/f").inode, facts=facts), pb.MutationResponse)
+        self.assertEqual((["f"], []), (client.find_source_inode("/index", 7), client.find_source_inode("/index", 8)))
         client.drop_source("/index")
         self.assertReason("NOT_FOUND", client.wait_for_source, "/index")

@@ -254,6 +254,13 @@ class JournalCalls(Calls):
     def sources(self) -> list[Source]:
         return list(map(Source.parse, self._sources()))
 
+    def find_source_inode(self, path: PathLike, inode: int) -> list[str]:
+        """Returns a few paths, relative to a followed directory, of the file that has this inode number in the source."""
+        request = pb.FindIdentitiesRequest(mount=self.mount, directory=self._inode(path),
+                                           identities=[pb.FindIdentitiesRequest.Identity(inode=inode)])
+        found = self._call("FindIdentities", request, pb.FindIdentitiesResponse)
+        return [decode(match.path) for match in found.results[0].matches if not match.trashed]
+
     def drop_source(self, path: PathLike) -> None:
         """Stops the follower of a directory. The entries stay."""
         request = pb.ChangeSourceRequest(mount=self.mount, directory=self._inode(path), drop=pb.ChangeSourceRequest.Drop())
