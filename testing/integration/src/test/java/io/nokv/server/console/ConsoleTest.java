@@ -145,7 +145,7 @@ class ConsoleTest {
     void directoriesAreSummedWithEverythingBelow() throws Exception {
         JsonNode root = json(null, "/console/api/space");
         assertEquals(List.of("a 3 3 300", "b 1 1 100", "c\u0001\\xff 1 1 100"), parts(root));
-        assertEquals("{\"files\":1,\"bytes\":7,\"total\":0}", root.get("own").toString());
+        assertEquals("{\"files\":1,\"bytes\":7,\"total\":507,\"total_files\":6}", root.get("own").toString());
         assertTrue(root.get("next").isNull());
         JsonNode a = json(null, in("/a"));
         assertEquals(List.of("deep 2 2 200"), parts(a));
@@ -190,7 +190,7 @@ class ConsoleTest {
         JsonNode root = json(null, "/console/api/space");
         assertEquals("a 3 3 300", parts(root).getFirst());
         JsonNode b = json(null, in("/b"));
-        assertEquals("{\"files\":2,\"bytes\":-1,\"total\":200}", b.get("own").toString());
+        assertEquals("{\"files\":2,\"bytes\":-1,\"total\":200,\"total_files\":2}", b.get("own").toString());
     }
 
     @Test
@@ -209,7 +209,7 @@ class ConsoleTest {
         assertTrue(start.get("own").isNull());
         JsonNode deep = json("ada:p", in("/a/deep"));
         assertEquals(List.of("er 1 1 100"), parts(deep));
-        assertEquals("{\"files\":1,\"bytes\":100,\"total\":0}", deep.get("own").toString());
+        assertEquals("{\"files\":1,\"bytes\":100,\"total\":200,\"total_files\":2}", deep.get("own").toString());
         assertEquals(List.of(false, false, true),
                 deep.get("way").valueStream().map(step -> step.get("seen").asBoolean()).toList());
         HttpResponse<String> hidden = ask("ada:p", in("/b"));
