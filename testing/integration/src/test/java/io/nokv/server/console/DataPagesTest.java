@@ -125,7 +125,8 @@ class DataPagesTest {
                 String.join(";", insert.formatted("b"), insert.formatted("b"), insert.formatted("c"))).json();
         assertEquals("23505", duplicate.at("/failure/state").asText());
         assertEquals(List.of("1"), texts(duplicate.get("results"), "/changed"));
-        assertTrue(root.write("DROP TABLE IF EXISTS absent").at("/results/0/notices/0").asText().contains("absent"));
+        assertTrue(root.write("REVOKE ALL ON DIRECTORY '/' FROM root").at("/results/0/notices/0").asText()
+                .contains("nothing was revoked"));
         assertTrue(root.write("BEGIN; " + insert.formatted("d")).get("rolled_back").asBoolean());
         assertFalse(root.write("BEGIN; " + insert.formatted("e") + "; COMMIT").get("rolled_back").asBoolean());
         assertEquals("[[\"b\"],[\"e\"]]", rows(root, "SELECT name FROM READDIRPLUS('/script')"));

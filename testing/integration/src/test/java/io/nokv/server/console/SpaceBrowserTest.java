@@ -207,7 +207,9 @@ class SpaceBrowserTest {
             browser.await("main", page.equals("space") ? "No sizes are known" : "No entries are known");
         }
         open("root", "versions?path=/team");
-        browser.click("button", "Restore");
+        // The buttons move when the sizes of the snapshots arrive, so a click by position could miss.
+        browser.await("button[aria-label^=Restore]", "");
+        browser.value("document.querySelector('button[aria-label^=Restore]').click()");
         browser.await("dialog", "no file comes back");
     }
 }
