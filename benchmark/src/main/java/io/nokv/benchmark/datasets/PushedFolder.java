@@ -98,6 +98,7 @@ final class PushedFolder {
         try (MinioServer minio = MinioServer.start(minioProgram, directory.resolve("minio"))) {
             environment.putAll(minio.environment());
             String endpoint = minio.endpoint().toString();
+            nokv("bucket", "postgres-mode", "--enable"); // Creates the database.
             nokv("bucket", "mount", "set-storage", "default", "--blob-store", "s3://" + MinioServer.BUCKET + "/blobs",
                     "--endpoint", endpoint);
             results.add("A first push to a bucket, against `rclone copy`", push("bucket", "v1"),
