@@ -10,7 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * What the launcher asks before it starts a server or a mount whose memory is configured: the options of its virtual machine, a line each.
+ * A program that prints the JVM options for the configured memory of a server or a mount, one per line. The launcher runs it first.
  * Nothing when the command line or the configuration cannot be used, which the server itself then says.
  */
 public final class JvmOptions {
