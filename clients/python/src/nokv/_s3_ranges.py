@@ -1,4 +1,4 @@
-"""A shortcut for reading ranges of S3 objects, which saves most of the CPU time of a small read. The Java class RangeShortcut does the same.
+"""A shortcut for reading ranges of S3 objects, which saves most of the CPU time of a small read. The Java class RequestShortcut does the same.
 
 For each request, botocore resolves the endpoint, builds the user agent and parses every possible header, on an event loop in another thread.
 After botocore has read one range of a bucket, this module repeats that request with other keys, on the caller's thread. It accepts only a

@@ -6,9 +6,11 @@ import static io.nokv.content.ContentDatabase.createFile;
 import static io.nokv.content.ContentDatabase.snapshot;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
@@ -135,6 +137,24 @@ class MinioContentsTest {
         S3Objects.read(clients, "shortcut", "first", null, 5, into);
         assertNotNull(clients.tryRead("shortcut", "first", null, 0, new byte[1]));
         assertThrows(NoSuchFileException.class, () -> S3Objects.read(clients, "shortcut", "missing", null, 0, into));
+    }
+
+    @Test
+    void afterTheFirstWriteToABucketTheShortcutWritesSmallObjects() {
+        s3.createBucket(bucket -> bucket.bucket("writes"));
+        byte[] bytes = bytes(1, 300_000);
+        assertFalse(clients.tryWrite("writes", "first", bytes, 10));
+        put("writes", "first", bytes);
+        for (String key : List.of("plain", "a b+c%41", "dir/é~=&#?*")) {
+            assertTrue(clients.tryWrite("writes", key, bytes, 100_000));
+            assertArrayEquals(Arrays.copyOf(bytes, 100_000),
+                    s3.getObjectAsBytes(get -> get.bucket("writes").key(key)).asByteArray());
+        }
+        assertFalse(clients.tryWrite("writes", "large", bytes, bytes.length));
+        assertFalse(clients.tryWrite("writes", "a/../rejected", bytes, 10));
+        assertFalse(clients.tryWrite("writes", "forgotten", bytes, 10));
+        put("writes", "first", bytes);
+        assertTrue(clients.tryWrite("writes", "again", bytes, 10));
     }
 
     @Test

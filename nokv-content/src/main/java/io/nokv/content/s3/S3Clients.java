@@ -24,10 +24,10 @@ public final class S3Clients implements AutoCloseable {
 
     private final S3Credentials credentials;
     private final S3Client client;
-    private final RangeShortcut shortcut;
+    private final RequestShortcut shortcut;
     private final S3RetryPolicy retries;
 
-    private S3Clients(S3Credentials credentials, S3Client client, RangeShortcut shortcut, S3RetryPolicy retries) {
+    private S3Clients(S3Credentials credentials, S3Client client, RequestShortcut shortcut, S3RetryPolicy retries) {
         this.shortcut = shortcut;
         this.credentials = credentials;
         this.client = client;
@@ -50,7 +50,7 @@ public final class S3Clients implements AutoCloseable {
         S3Credentials credentials = new S3Credentials(settings);
         URI endpoint = settings.endpoint();
         S3ClientBuilder builder = configure(S3Client.builder(), endpoint, credentials);
-        RangeShortcut shortcut = new RangeShortcut(credentials, trusted(endpoint, credentials), proxy(endpoint));
+        RequestShortcut shortcut = new RequestShortcut(credentials, trusted(endpoint, credentials), proxy(endpoint));
         builder.overrideConfiguration(builder.overrideConfiguration().toBuilder()
                 .addExecutionInterceptor(new RequestHeaders(settings.requesterPays()))
                 .addExecutionInterceptor(shortcut).build());
@@ -111,6 +111,15 @@ public final class S3Clients implements AutoCloseable {
     public @Nullable GetObjectResponse tryRead(String bucket, String key, @Nullable String versionId, long offset,
             byte[] into) {
         return shortcut.read(bucket, key, versionId, offset, into);
+    }
+
+    /**
+     * Stores the start of an array as an object, at a small part of the client's CPU time.
+     *
+     * @return false if the caller must use the {@link #client}, as after any failure. The object may exist even then
+     */
+    public boolean tryWrite(String bucket, String key, byte[] bytes, int length) {
+        return shortcut.write(bucket, key, bytes, length);
     }
 
     /** Returns the client. Its calls can also throw {@link CredentialsUnavailableException}. */

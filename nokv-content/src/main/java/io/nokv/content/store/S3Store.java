@@ -58,8 +58,14 @@ public final class S3Store implements BlobStore {
     public void write(BlobId blob, byte[] bytes, int length) throws IOException {
         try {
             S3Objects.call(s3, "write blob " + blob + " to " + this,
-                    () -> client.putObject(put -> put.bucket(bucket).key(key(blob)), RequestBody.fromContentProvider(
-                            () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream")));
+                    () -> {
+                        if (!s3.tryWrite(bucket, key(blob), bytes, length)) {
+                            client.putObject(put -> put.bucket(bucket).key(key(blob)), RequestBody.fromContentProvider(
+                                    () -> new ByteArrayInputStream(bytes, 0, length), length,
+                                    "application/octet-stream"));
+                        }
+                        return true;
+                    });
         } catch (IOException e) {
             throw e.getCause() instanceof AwsServiceException rejected && S3RetryPolicy.meansFull(rejected)
                     ? new StoreFullException(this, e)

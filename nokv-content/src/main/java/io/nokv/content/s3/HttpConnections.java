@@ -18,8 +18,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A minimal HTTP client for range requests to one server. It accepts only the status 206 with the expected Content-Length. Thread-safe. */
-final class RangeConnections implements AutoCloseable {
+/** A minimal HTTP client for one server. It accepts only a response with the expected status and Content-Length. Thread-safe. */
+final class HttpConnections implements AutoCloseable {
     /** The timeouts are the defaults of the SDK. */
     private static final int CONNECT_MILLIS = 2_000;
     private static final int READ_MILLIS = 30_000;
@@ -45,7 +45,7 @@ final class RangeConnections implements AutoCloseable {
     private final Deque<Connection> idle = new ArrayDeque<>();
     private boolean isClosed;
 
-    RangeConnections(String host, int port, @Nullable SSLSocketFactory tls) {
+    HttpConnections(String host, int port, @Nullable SSLSocketFactory tls) {
         this.host = host;
         this.port = port;
         this.tls = tls;
@@ -56,12 +56,12 @@ final class RangeConnections implements AutoCloseable {
      *
      * @throws IOException for any other response too
      */
-    Map<String, String> get(byte[] request, byte[] into) throws IOException {
+    Map<String, String> send(byte[] request, int status, byte[] into) throws IOException {
         Connection connection = take();
         boolean isKept = false;
         try {
             connection.socket.getOutputStream().write(request);
-            Map<String, String> headers = receive(connection, into);
+            Map<String, String> headers = receive(connection, status, into);
             isKept = !headers.getOrDefault("connection", "").toLowerCase(Locale.ROOT).contains("close")
                     && offer(connection);
             return headers;
@@ -72,7 +72,7 @@ final class RangeConnections implements AutoCloseable {
         }
     }
 
-    private static Map<String, String> receive(Connection connection, byte[] into) throws IOException {
+    private static Map<String, String> receive(Connection connection, int status, byte[] into) throws IOException {
         InputStream in = connection.socket.getInputStream();
         byte[] buffer = connection.buffer;
         Map<String, String> headers = new HashMap<>();
@@ -88,8 +88,9 @@ final class RangeConnections implements AutoCloseable {
             }
             if (buffer[at] == '\n') {
                 String line = new String(buffer, lineStart, at - lineStart, ISO_8859_1).trim();
-                if (lineStart == 0 && !line.startsWith("HTTP/1.1 206") && !line.startsWith("HTTP/1.0 206")) {
-                    throw new IOException("the response does not have the status 206");
+                if (lineStart == 0 && !line.startsWith("HTTP/1.1 " + status)
+                        && !line.startsWith("HTTP/1.0 " + status)) {
+                    throw new IOException("the response does not have the status " + status);
                 } else if (lineStart == 0 && line.startsWith("HTTP/1.0")) {
                     headers.put("connection", "close");
                 }

@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +19,28 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
-/** The range requests to one bucket within one second, with Signature Version 4. They share their key and all headers except the range. Immutable. */
-final class RangeSigner {
+/** The requests of one method to one bucket within one second, with Signature Version 4. They share their key, and all signed headers but one. Immutable. */
+final class RequestSigner {
     static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String HMAC = "HmacSHA256";
     private static final String EMPTY_SHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
+    /** A range read, or a write whose payload is protected by its signed MD5. */
+    enum Method {
+        GET("range", "host;range;", EMPTY_SHA256), PUT("content-md5", "content-md5;host;", "UNSIGNED-PAYLOAD");
+
+        private final String ownHeader;
+        private final String firstNames;
+        private final String payloadHash;
+
+        Method(String ownHeader, String firstNames, String payloadHash) {
+            this.ownHeader = ownHeader;
+            this.firstNames = firstNames;
+            this.payloadHash = payloadHash;
+        }
+    }
+
+    private final Method method;
     private final AwsCredentials keys;
     private final long second;
     private final String host;
@@ -39,8 +56,10 @@ final class RangeSigner {
      * @param region null for anonymous requests
      * @param second the time of the requests, since the epoch
      */
-    RangeSigner(String host, Map<String, String> headers, @Nullable String region, AwsCredentials keys, long second)
+    RequestSigner(Method method, String host, Map<String, String> headers, @Nullable String region, AwsCredentials keys,
+            long second)
             throws GeneralSecurityException {
+        this.method = method;
         this.keys = keys;
         this.second = second;
         this.host = host;
@@ -49,7 +68,7 @@ final class RangeSigner {
         SortedMap<String, String> all = new TreeMap<>(headers);
         all.put("host", host);
         all.put("x-amz-date", now);
-        all.put("x-amz-content-sha256", EMPTY_SHA256);
+        all.put("x-amz-content-sha256", method.payloadHash);
         if (keys instanceof AwsSessionCredentials session) {
             all.put("x-amz-security-token", session.sessionToken().trim());
         }
@@ -58,11 +77,11 @@ final class RangeSigner {
             derived = new SecretKeySpec(hmac(derived, part), HMAC);
         }
         this.key = region == null ? null : derived;
-        // Sorted by name, the range stands between the host and these.
+        // Sorted by name, the host and the header of each request precede these.
         SortedMap<String, String> signed = all.subMap("x-amz-", "x-amz.");
-        String names = "host;range;" + String.join(";", signed.keySet());
+        String names = method.firstNames + String.join(";", signed.keySet());
         this.headerLines = lines(all, "\r\n");
-        this.canonicalEnd = lines(signed, "\n") + "\n" + names + "\n" + EMPTY_SHA256;
+        this.canonicalEnd = lines(signed, "\n") + "\n" + names + "\n" + method.payloadHash;
         this.signedStart = "AWS4-HMAC-SHA256\n" + now + "\n" + String.join("/", scope) + "\n";
         this.authorization = printable("authorization:AWS4-HMAC-SHA256 Credential=" + keys.accessKeyId() + "/"
                 + String.join("/", scope) + ", SignedHeaders=" + names + ", Signature=");
@@ -91,17 +110,28 @@ final class RangeSigner {
         return second == currentSecond && keys.equals(currentKeys);
     }
 
-    /** Returns the bytes of a request. The path and the query are encoded already, and the query has at most one parameter. */
-    byte[] request(String path, String query, String range) throws GeneralSecurityException {
+    /**
+     * Returns the bytes of a request. The path and the query are encoded already, and the query has at most one parameter.
+     *
+     * @param value the range of a GET, or the MD5 of a PUT
+     */
+    byte[] request(String path, String query, String value, byte[] body, int length) throws GeneralSecurityException {
+        String own = method.ownHeader + ":" + value;
         String signature = "";
         if (key != null) {
-            String canonical = "GET\n" + path + "\n" + query + "\nhost:" + host + "\nrange:" + range + "\n"
-                    + canonicalEnd;
+            String first = method == Method.GET ? "host:" + host + "\n" + own : own + "\nhost:" + host;
+            String canonical = method + "\n" + path + "\n" + query + "\n" + first + "\n" + canonicalEnd;
             HexFormat hex = HexFormat.of();
             String hash = hex.formatHex(MessageDigest.getInstance("SHA-256").digest(canonical.getBytes(UTF_8)));
             signature = authorization + hex.formatHex(hmac(key, signedStart + hash)) + "\r\n";
         }
-        return ("GET " + path + (query.isEmpty() ? "" : "?") + query + " HTTP/1.1\r\n" + headerLines + "range:" + range
-                + "\r\n" + signature + "\r\n").getBytes(UTF_8);
+        String payload = method == Method.GET
+                ? ""
+                : "content-type:application/octet-stream\r\ncontent-length:" + length + "\r\n";
+        byte[] head = (method + " " + path + (query.isEmpty() ? "" : "?") + query + " HTTP/1.1\r\n" + headerLines + own
+                + "\r\n" + payload + signature + "\r\n").getBytes(UTF_8);
+        byte[] request = Arrays.copyOf(head, head.length + length);
+        System.arraycopy(body, 0, request, head.length, length);
+        return request;
     }
 }
