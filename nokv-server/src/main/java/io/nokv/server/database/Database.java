@@ -22,7 +22,6 @@ import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.Range;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.sql.api.SqlEngine;
-import io.nokv.sql.engine.NokvSqlEngine;
 import io.nokv.sql.table.StoredTableCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,10 +42,10 @@ public final class Database implements ServedDatabase, AutoCloseable {
     private final NamespaceExecutor namespace;
     /** The namespace for clients: the executor, or on an active server one that forwards some calls. */
     private final LocalNamespace served;
-    private final NokvSqlEngine sql;
+    private final LazySql sql;
 
     Database(String shown, Ports ports, Closer opened, DatabaseBuilder.Store store, NamespaceExecutor namespace,
-            LocalNamespace served, NokvSqlEngine sql) {
+            LocalNamespace served, LazySql sql) {
         this.shown = shown;
         this.ports = ports;
         this.opened = opened;
@@ -96,12 +95,12 @@ public final class Database implements ServedDatabase, AutoCloseable {
     }
 
     public SqlEngine sql() {
-        return sql;
+        return sql.get();
     }
 
     @Override
     public SqlEngine sqlForClients(AccessControl access) {
-        return sql.forClients(access::as, access::isAdministrator);
+        return sql.get().forClients(access::as, access::isAdministrator);
     }
 
     /** Checks every invariant of every mount at the present version; {@code findings} hears of each as it is found. */

@@ -17,7 +17,6 @@ import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.lsm.Engine;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.posix.ThreadPriority;
-import io.nokv.sql.engine.NokvSqlEngine;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +128,7 @@ final class DatabaseBuilder {
             executor.registerMount(options.mount());
         }
         SharedLayers.checkMode(executor, options.postgresMode());
-        NokvSqlEngine sql = own(SharedLayers.openSql(served, ports, options.tempFileBytes(), null));
+        LazySql sql = own(new LazySql(() -> SharedLayers.openSql(served, ports, options.tempFileBytes(), null)));
         return new Database(shown, ports, opened, store, executor, served, sql);
     }
 }
