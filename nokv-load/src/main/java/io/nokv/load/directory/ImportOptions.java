@@ -67,7 +67,13 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
 
     /** Returns whether any rule {@linkplain Exclusion#matches matches} an entry. */
     boolean excludes(byte[] path, @Nullable FileStatus directory) {
-        return !excluded.isEmpty() && excluded.stream().anyMatch(rule -> rule.matches(BytePaths.of(path), directory));
+        String text = BytePaths.of(path);
+        for (Exclusion rule : excluded) {
+            if (rule.matches(text, directory)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public ImportOptions withDelete(boolean value) {

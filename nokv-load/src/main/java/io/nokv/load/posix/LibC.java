@@ -37,6 +37,10 @@ final class LibC {
             FunctionDescriptor.of(LONG, ADDRESS, ADDRESS, LONG));
     static final MethodHandle LGETXATTR = withErrno("lgetxattr",
             FunctionDescriptor.of(LONG, ADDRESS, ADDRESS, ADDRESS, LONG));
+    /** Takes the number of the call, then the arguments of getxattrat, for which the C library has no function. */
+    static final MethodHandle GETXATTRAT = LINKER.downcallHandle(symbol("syscall"),
+            FunctionDescriptor.of(LONG, LONG, LONG, ADDRESS, LONG, ADDRESS, ADDRESS, LONG),
+            Linker.Option.captureCallState("errno"), Linker.Option.firstVariadicArg(1));
     static final MethodHandle NAME_TO_HANDLE_AT = withErrno("name_to_handle_at",
             FunctionDescriptor.of(INT, INT, ADDRESS, ADDRESS, ADDRESS, INT));
     static final MethodHandle READ = withErrno("read", FunctionDescriptor.of(LONG, INT, ADDRESS, LONG));

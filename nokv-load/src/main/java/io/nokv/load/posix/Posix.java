@@ -41,6 +41,10 @@ public final class Posix implements AutoCloseable {
     private static final int STATX_BTIME = 0x800;
     private static final long STATX_ATTR_MOUNT_ROOT = 0x2000;
     private static final int BLOCK_BYTES = 512;
+    private static final int ENOSYS = 38;
+    /** The number of the call on both architectures, and the size of {@code struct xattr_args}. */
+    private static final long SYS_GETXATTRAT = 464;
+    private static final long XATTR_ARGS_BYTES = 16;
     private static final int AT_FDCWD = -100;
     private static final int DIRENT_TYPE_OFFSET = 18;
     private static final int DIRENT_NAME_OFFSET = 19;
@@ -77,6 +81,12 @@ public final class Posix implements AutoCloseable {
     private MemorySegment xattrNames;
     private MemorySegment xattrValue;
     private MemorySegment xattrName;
+
+    /** The arguments of getxattrat, which only queries the length of a value. */
+    private final MemorySegment noXattrValue = arena.allocate(XATTR_ARGS_BYTES, 8);
+    private final MemorySegment probedText = arena.allocate(XattrName.MAX_BYTES + 1);
+    private @Nullable XattrName probedName;
+    private boolean hasGetxattrat = true;
 
     private final Consumer<byte[]> beforeStatus;
     private final AtomicLong calls = new AtomicLong();
@@ -290,12 +300,40 @@ public final class Posix implements AutoCloseable {
 
         /** Returns one extended attribute of an entry, or null if it has none of that name. */
         public @Nullable Xattr findXattr(byte[] entry, XattrName wanted) {
+            if (isKnownToLack(entry, wanted)) {
+                return null;
+            }
             prepareXattrs(entry);
             // The kernel allocates and clears a buffer of the given size, so the common case only queries the length.
             long length = xattr("lgetxattr", entry, wanted.bytes(), 0) < 0
                     ? -1
                     : xattr("lgetxattr", entry, wanted.bytes(), XATTR_BYTES);
             return length < 0 ? null : new Xattr(wanted, xattrValue.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+        }
+
+        /** Returns whether getxattrat(2) reports that an attribute is missing. That call of Linux 6.13 needs no slow path through /proc. */
+        private boolean isKnownToLack(byte[] entry, XattrName wanted) {
+            if (!hasGetxattrat) {
+                return false;
+            }
+            put(entry);
+            if (!wanted.equals(probedName)) {
+                MemorySegment.copy(Arrays.copyOf(wanted.bytes(), wanted.length() + 1), 0, probedText,
+                        ValueLayout.JAVA_BYTE, 0,
+                        wanted.length() + 1);
+                probedName = wanted;
+            }
+            long length;
+            try {
+                length = (long) LibC.GETXATTRAT.invokeExact(callState, SYS_GETXATTRAT, (long) descriptor, path,
+                        (long) AT_SYMLINK_NOFOLLOW, probedText, noXattrValue, XATTR_ARGS_BYTES);
+            } catch (Throwable e) {
+                throw rethrow(e);
+            }
+            int errno = length < 0 ? LibC.errno(callState) : 0;
+            // A container's filter rejects the calls that it does not know.
+            hasGetxattrat = errno != ENOSYS && errno != PosixException.EPERM;
+            return errno == PosixException.ENODATA || errno == PosixException.ENOTSUP;
         }
 
         /** The extended attributes of an entry, or of this directory for "."; none where the file system has no such thing. */
