@@ -476,18 +476,22 @@ class ClaimChangesRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., consumer: _Optional[str] = ..., limit: _Optional[int] = ..., lease_ms: _Optional[int] = ..., wait_ms: _Optional[int] = ..., reader: _Optional[str] = ...) -> None: ...
 
 class CloneSubtreeRequest(_message.Message):
-    __slots__ = ["directory", "mount", "to_name", "to_parent", "version"]
+    __slots__ = ["directory", "mount", "partial", "selected_paths", "to_name", "to_parent", "version"]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_FIELD_NUMBER: _ClassVar[int]
+    SELECTED_PATHS_FIELD_NUMBER: _ClassVar[int]
     TO_NAME_FIELD_NUMBER: _ClassVar[int]
     TO_PARENT_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     directory: int
     mount: str
+    partial: bool
+    selected_paths: _containers.RepeatedScalarFieldContainer[bytes]
     to_name: bytes
     to_parent: int
     version: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., to_parent: _Optional[int] = ..., to_name: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., to_parent: _Optional[int] = ..., to_name: _Optional[bytes] = ..., partial: bool = ..., selected_paths: _Optional[_Iterable[bytes]] = ...) -> None: ...
 
 class CloneSubtreeResponse(_message.Message):
     __slots__ = ["entries", "inode"]

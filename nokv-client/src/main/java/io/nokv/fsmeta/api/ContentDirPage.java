@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 public record ContentDirPage(DirPage page, List<@Nullable ContentPage> contents) {
     /** Reads the contents at the version of {@code page}. Shortens the page if they are too large for one response. */
     public static ContentDirPage of(DirPage page, Contents source, String mount) {
-        List<@Nullable ContentPage> contents = source.readAll(mount, page.entries().stream().map(Entry::inode).toList(),
-                page.version());
+        return of(page, source.readAll(mount, page.entries().stream().map(Entry::inode).toList(), page.version()));
+    }
+
+    /** Shortens a page to the entries whose contents were read. */
+    public static ContentDirPage of(DirPage page, List<@Nullable ContentPage> contents) {
         if (contents.size() == page.entries().size()) {
             return new ContentDirPage(page, contents);
         }

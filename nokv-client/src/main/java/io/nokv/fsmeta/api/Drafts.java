@@ -5,6 +5,9 @@ import java.util.function.LongConsumer;
 
 /** The calls for drafts. A draft is a clone that remembers its origin, so that its changes can be merged into that directory. Thread-safe. */
 public interface Drafts {
+    /** The limit on the paths of {@link #createPartial}, with one more byte for each. */
+    int MAX_SELECTED_BYTES = 1 << 20;
+
     /**
      * Creates a draft as {@link Namespace#cloneSubtree} creates a clone, and fails as that call does.
      *
@@ -12,6 +15,19 @@ public interface Drafts {
      *         release
      */
     DraftInfo create(String mount, long origin, long version, long toParent, FileName toName, LongConsumer progress);
+
+    /**
+     * Creates a draft that has only some entries of its origin, and the directories above them. A merge leaves the origin's other entries alone. For
+     * such a draft, an unchanged origin is one that has not changed since {@code version}.
+     *
+     * @param paths relative to the origin. A directory is copied without its entries, and a missing path is ignored
+     * @throws NamespaceException as {@link #create}; CONDITION_FAILED if the origin has changed since {@code version}; TOO_LARGE above
+     *         {@link #MAX_SELECTED_BYTES}; UNSUPPORTED before format 6
+     */
+    default DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
+            List<byte[]> paths, LongConsumer progress) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot create partial drafts");
+    }
 
     /**
      * Makes an existing directory a draft whose base is the origin's current tree. Its next merge makes the origin equal to it. The directory itself gets

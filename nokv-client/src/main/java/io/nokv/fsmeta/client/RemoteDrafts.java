@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.client;
 
+import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.FileName;
@@ -23,10 +24,25 @@ record RemoteDrafts(ClientConnection connection) implements Drafts {
     @Override
     public DraftInfo create(String mount, long origin, long version, long toParent, FileName toName,
             LongConsumer progress) {
+        return create(request(mount, origin, version, toParent, toName), progress);
+    }
+
+    @Override
+    public DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
+            List<byte[]> paths, LongConsumer progress) {
+        return create(request(mount, origin, version, toParent, toName).setPartial(true)
+                .addAllSelectedPaths(paths.stream().map(ByteString::copyFrom).toList()), progress);
+    }
+
+    private static CloneSubtreeRequest.Builder request(String mount, long origin, long version, long toParent,
+            FileName toName) {
+        return CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(origin).setVersion(version)
+                .setToParent(toParent).setToName(WireValues.name(toName));
+    }
+
+    private DraftInfo create(CloneSubtreeRequest.Builder request, LongConsumer progress) {
         return WireDrafts.draft(AnswerReader.last(connection.newCall(Rpc.CREATE_DRAFT), "the creation of the draft",
-                CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(origin).setVersion(version)
-                        .setToParent(toParent).setToName(WireValues.name(toName)).build(),
-                response -> progress.accept(response.getEntries())).getDraft());
+                request.build(), response -> progress.accept(response.getEntries())).getDraft());
     }
 
     @Override

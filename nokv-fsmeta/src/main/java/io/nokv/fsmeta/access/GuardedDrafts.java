@@ -23,6 +23,18 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     }
 
     @Override
+    public DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
+            List<byte[]> paths, LongConsumer progress) {
+        rights.requireWholeTrees("creating a draft");
+        long from = guard.requireSeen(mount, origin, version);
+        // The call also reports whether the origin has changed since.
+        guard.requireSeen(mount, origin, 0);
+        LongConsumer checked = guard.whileWritable(mount, toParent, progress);
+        return guard.change(List.of(mount),
+                () -> all.drafts().createPartial(mount, origin, from, toParent, toName, paths, checked));
+    }
+
+    @Override
     public DraftInfo attach(String mount, long origin, long draft) {
         rights.requireWholeTrees("attaching a draft");
         guard.requireWrite(mount, draft);

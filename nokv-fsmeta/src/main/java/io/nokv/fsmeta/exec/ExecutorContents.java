@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
@@ -57,7 +58,8 @@ final class ExecutorContents implements Contents {
 
     @Override
     public ContentDirPage readDirPlus(String mount, long directory, @Nullable FileName after, int limit, long version) {
-        return ContentDirPage.of(namespace.readDirPlus(mount, directory, after, limit, version), this, mount);
+        DirPage page = namespace.readDirPlus(mount, directory, after, limit, version);
+        return ContentDirPage.of(page, reading.pass(() -> reads(mount, page.version()).readListed(page.entries())));
     }
 
     @Override

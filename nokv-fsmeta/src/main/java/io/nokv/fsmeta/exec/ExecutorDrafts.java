@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.DraftTable;
+import io.nokv.fsmeta.exec.snapshot.PathSelection;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -18,7 +19,15 @@ record ExecutorDrafts(NamespaceParts parts, CallGate gate) implements Drafts {
     public DraftInfo create(String mount, long origin, long version, long toParent, FileName toName,
             LongConsumer progress) {
         return gate.change(
-                () -> new TreeVersions(parts).createDraft(mount, origin, version, toParent, toName, progress));
+                () -> new TreeVersions(parts).createDraft(mount, origin, version, toParent, toName, PathSelection.ALL,
+                        progress));
+    }
+
+    @Override
+    public DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
+            List<byte[]> paths, LongConsumer progress) {
+        return gate.change(() -> new TreeVersions(parts).createDraft(mount, origin, version, toParent, toName,
+                PathSelection.of(paths), progress));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.PathDifferences;
+import io.nokv.fsmeta.exec.snapshot.PathSelection;
 import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
 import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison;
@@ -60,12 +61,12 @@ final class TreeVersions {
     }
 
     DraftInfo createDraft(String mount, long origin, long version, long toParent, FileName toName,
-            LongConsumer progress) {
+            PathSelection selection, LongConsumer progress) {
         Deque<History.Retention> held = new ArrayDeque<>();
         try {
             TreeSide from = side(mount, origin, version, held);
             return parts.merges.createDraft(from, parts.newSubtreeClone(from, mount, toParent, toName, progress),
-                    toParent);
+                    toParent, selection);
         } finally {
             held.forEach(History.Retention::close);
         }

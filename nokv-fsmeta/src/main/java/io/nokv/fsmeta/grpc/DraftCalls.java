@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.grpc;
 
+import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MergeConflict;
@@ -72,9 +73,15 @@ record DraftCalls(Namespace namespace) {
     }
 
     void create(CloneSubtreeRequest request, AnswerStream.Outlet<CreateDraftResponse> to) {
-        DraftInfo draft = namespace.drafts().create(WireRequests.mount(request.getMount()), request.getDirectory(),
-                request.getVersion(), request.getToParent(), FileName.of(request.getToName().toByteArray()),
-                reporting(to, entries -> CreateDraftResponse.newBuilder().setEntries(entries).build()));
+        String mount = WireRequests.mount(request.getMount());
+        FileName name = FileName.of(request.getToName().toByteArray());
+        LongConsumer progress = reporting(to, entries -> CreateDraftResponse.newBuilder().setEntries(entries).build());
+        DraftInfo draft = request.getPartial()
+                ? namespace.drafts().createPartial(mount, request.getDirectory(), request.getVersion(),
+                        request.getToParent(),
+                        name, request.getSelectedPathsList().stream().map(ByteString::toByteArray).toList(), progress)
+                : namespace.drafts().create(mount, request.getDirectory(), request.getVersion(), request.getToParent(),
+                        name, progress);
         to.send(CreateDraftResponse.newBuilder().setDraft(WireDrafts.draft(draft)).build());
     }
 

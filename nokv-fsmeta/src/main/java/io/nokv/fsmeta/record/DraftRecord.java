@@ -2,6 +2,8 @@ package io.nokv.fsmeta.record;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,19 +12,26 @@ import java.util.List;
  * A draft. Its directory is in the key.
  *
  * @param baseVersion 0 in the commit that creates the draft, which cannot know its own version. The base is then the version of the row
- * @param baseIsOrigin whether the base is the origin's tree at that version, instead of the draft's. Needs format 6
+ * @param base any kind but {@link Base#DRAFT} needs format 6
  * @param mergedPaths a sample of the escaped paths that merges have written. Needs format 6
  */
-public record DraftRecord(long origin, long baseVersion, long createdAtMillis, boolean baseIsOrigin,
+public record DraftRecord(long origin, long baseVersion, long createdAtMillis, Base base,
         List<String> mergedPaths) {
     private static final int EXTENDED = 2;
 
+    /** The tree at the base version that a merge compares with. The ordinals are stored. */
+    public enum Base {
+        DRAFT, ORIGIN,
+        /** The draft's tree, which has only some entries of the origin. */
+        PARTIAL_DRAFT
+    }
+
     public byte[] encode() {
-        boolean isExtended = baseIsOrigin || !mergedPaths.isEmpty();
+        boolean isExtended = base != Base.DRAFT || !mergedPaths.isEmpty();
         ByteWriter out = ValueHeader.write(RowKind.DRAFT, isExtended ? EXTENDED : ValueHeader.VERSION).varint(origin)
                 .varint(baseVersion).varint(createdAtMillis);
         if (isExtended) {
-            out.u8(baseIsOrigin ? 1 : 0).varint(mergedPaths.size());
+            out.u8(base.ordinal()).varint(mergedPaths.size());
             mergedPaths.forEach(path -> out.bytes(path.getBytes(StandardCharsets.UTF_8)));
         }
         return out.toBytes();
@@ -34,12 +43,15 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, b
         long origin = in.varint();
         long baseVersion = in.varint();
         long createdAtMillis = in.varint();
-        boolean baseIsOrigin = version >= EXTENDED && in.u8() != 0;
+        int base = version >= EXTENDED ? in.u8() : 0;
+        if (base >= Base.values().length) {
+            throw new NokvException(FailureCode.CORRUPTION, "a draft has the unknown kind of base " + base);
+        }
         List<String> paths = new ArrayList<>();
         for (long left = version >= EXTENDED ? in.varint() : 0; left > 0; left--) {
             paths.add(in.utf8());
         }
         ValueHeader.end(in, version, EXTENDED);
-        return new DraftRecord(origin, baseVersion, createdAtMillis, baseIsOrigin, paths);
+        return new DraftRecord(origin, baseVersion, createdAtMillis, Base.values()[base], paths);
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.access.AccessControl;
@@ -48,6 +49,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -143,6 +145,38 @@ class DraftsTest {
         assertEquals(List.of(ds, a), List.of(inode("/ds"), inode("/ds/val/a")));
         assertEquals(List.of(2L, 2L), List.of(fs.stat(b).size(), fs.stat(b).linkCount()));
         assertEquals(0, merge(Winner.NONE).changes());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Deployment.class)
+    @Tag(Tier.SYSTEM_CASES)
+    void aPartialDraftChangesOnlyItsEntriesAndSeesEveryChangeOfItsOrigin(Deployment deployment) {
+        reopenAs(deployment.open());
+        createDraft();
+        Drafts drafts = fs.namespace().drafts();
+        drafts.drop(MOUNT, work, false);
+        BiFunction<Long, List<String>, Long> create = (version, paths) -> drafts.createPartial(MOUNT, ds, version, ROOT,
+                FileName.of("part-" + fs.namespace().readVersion()), paths.stream().map(DraftsTest::bytes).toList(),
+                _ -> {}).inode();
+        MergeOptions unchanged = MergeOptions.DEFAULT.requiringUnchangedOrigin(true);
+        work = create.apply(0L, List.of("train/a", "missing", "read"));
+        assertEquals("train train/a=1", sizes(work));
+        fs.file(work, "new", 4);
+        assertEquals(1, drafts.merge(MOUNT, work, unchanged, _ -> {}).changes());
+        assertEquals("new=4 readme=3 train train/a=1 train/b=2", sizes(ds));
+
+        long before = fs.namespace().readVersion();
+        work = create.apply(before, List.of("train"));
+        removeTree(work, "train");
+        assertEquals(1, merge(Winner.NONE).conflicts().size());
+        fs.resize(inode("/ds/readme"), 30);
+        List<Executable> rejected = List.of(() -> drafts.merge(MOUNT, work, unchanged, _ -> {}),
+                () -> assertEquals(0, create.apply(before, List.of())),
+                () -> assertEquals(0, create.apply(0L, List.of("train/../readme"))),
+                () -> assertEquals(0, create.apply(0L, List.of("a/".repeat(Drafts.MAX_SELECTED_BYTES / 2) + "a"))));
+        assertEquals(List.of(Reason.CONDITION_FAILED, Reason.CONDITION_FAILED, Reason.INVALID_NAME, Reason.TOO_LARGE),
+                rejected.stream().map(call -> assertThrows(NamespaceException.class, call).reason()).toList());
+        assertEquals(2, drafts.list(MOUNT).size());
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identity;
@@ -62,12 +63,23 @@ public final class ContentReads {
 
     /** See {@link Contents#readAll}. */
     public List<@Nullable ContentPage> readAll(List<Long> inodes) {
+        return readAll(inodes, null);
+    }
+
+    /** Returns the same as {@link #readAll} for entries that were listed at this version, without reading their attributes again. */
+    public List<@Nullable ContentPage> readListed(List<Entry> entries) {
+        return readAll(entries.stream().map(Entry::inode).toList(), entries.stream().map(Entry::attributes).toList());
+    }
+
+    private List<@Nullable ContentPage> readAll(List<Long> inodes, @Nullable List<Attributes> known) {
         requireBatch(inodes.size());
         List<@Nullable ContentPage> pages = new ArrayList<>();
         long bytes = 0;
         while (pages.size() < inodes.size() && bytes < MAX_BATCH_BYTES) {
             List<Long> some = inodes.subList(pages.size(), Math.min(inodes.size(), pages.size() + Limits.BATCH));
-            List<Attributes> files = EntryBatch.attributes(reads, some);
+            List<Attributes> files = known == null
+                    ? EntryBatch.attributes(reads, some)
+                    : known.subList(pages.size(), pages.size() + some.size());
             List<StoredContent> contents = StoredContent.ofAll(reads, some.stream().map(i -> Math.max(i, 0)).toList());
             for (int i = 0; i < some.size() && bytes < MAX_BATCH_BYTES; i++) {
                 Attributes file = files.get(i);

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DraftRecord;
+import io.nokv.fsmeta.record.DraftRecord.Base;
 import io.nokv.fsmeta.record.HorizonRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
@@ -32,7 +33,7 @@ public final class DraftTable {
     private static final long SWEEP_NANOS = 60_000_000_000L;
 
     /** @param writtenAt the version at which the draft was created or last merged */
-    record Row(DraftInfo info, long writtenAt, List<String> mergedPaths) {
+    record Row(DraftInfo info, long writtenAt, Base base, List<String> mergedPaths) {
         /** Returns whether the row is still that of the commit which created the draft. */
         boolean isNew() {
             return info.baseVersion() == writtenAt;
@@ -78,7 +79,7 @@ public final class DraftTable {
         long draft = ((RowKey.Draft) RowKey.parse(key)).directory();
         return new Row(new DraftInfo(mount, draft, record.origin(),
                 record.baseVersion() == 0 ? version : record.baseVersion(), record.createdAtMillis(),
-                record.baseIsOrigin() ? record.origin() : draft), version, record.mergedPaths());
+                record.base() == Base.ORIGIN ? record.origin() : draft), version, record.base(), record.mergedPaths());
     }
 
     /** Returns the row of a draft, or fails with NOT_FOUND. */
@@ -92,11 +93,11 @@ public final class DraftTable {
     }
 
     /** Makes a directory a draft, whose base is the version at which {@code changes} commit. */
-    static void add(ChangeSet changes, String mount, long draft, long origin, boolean baseIsOrigin) {
+    static void add(ChangeSet changes, String mount, long draft, long origin, Base base) {
         MountChanges m = changes.on(mount);
         Horizons.pin(m.txn, m.reads, m.txn.version());
         m.txn.put(Keys.draft(m.mount, draft),
-                new DraftRecord(origin, 0, changes.nowNs / 1_000_000, baseIsOrigin, List.of()).encode());
+                new DraftRecord(origin, 0, changes.nowNs / 1_000_000, base, List.of()).encode());
         Topic.DRAFTS.announce(m.txn, m.mount);
     }
 
@@ -107,17 +108,19 @@ public final class DraftTable {
             Row row = require(reads, draft);
             if (row.isNew()) {
                 horizons.pinTree(txn, reads, row.info.baseVersion(), row.info.baseDirectory());
-                setBase(txn, mount.mount(), row.info, row.info.base(), List.of());
+                setBase(txn, mount.mount(), row, row.info.base(), List.of());
             }
             return row.info;
         }).value();
     }
 
     /** The caller has pinned the tree {@code base}. */
-    static void setBase(Txn txn, long mount, DraftInfo draft, TreeRef base, List<String> mergedPaths) {
+    static void setBase(Txn txn, long mount, Row row, TreeRef base, List<String> mergedPaths) {
+        DraftInfo draft = row.info;
         txn.put(Keys.draft(mount, draft.inode()),
                 new DraftRecord(draft.origin(), base.version(), draft.createdAtMillis(),
-                        base.directory() != draft.inode(), mergedPaths).encode());
+                        row.base == Base.ORIGIN && base.directory() == draft.inode() ? Base.DRAFT : row.base,
+                        mergedPaths).encode());
     }
 
     static void delete(Txn txn, long mount, long draft) {

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
@@ -39,9 +40,13 @@ final class EntryWriter {
         return count;
     }
 
-    private MutationResult apply(Mutation mutation) {
+    private void beforeMutation() {
         progress.accept(count);
         changes.limitMemory(List.of());
+    }
+
+    private MutationResult apply(Mutation mutation) {
+        beforeMutation();
         return changes.apply(mutation);
     }
 
@@ -59,10 +64,16 @@ final class EntryWriter {
     /** Creates a copy of {@code source} without the entries of a directory, and returns its inode. */
     long create(EntryKey at, TreeNode source) {
         Attributes a = source.attributes();
-        long inode = apply(new Mutation.Create(mount, at.parent(), at.name(), SubtreeClone.copyOf(a, changes.nowNs)))
-                .entry().inode();
+        Mutation.Create create = new Mutation.Create(mount, at.parent(), at.name(),
+                SubtreeClone.copyOf(a, changes.nowNs));
         StoredContent content = source.content();
-        if (content.hasReferences()) {
+        List<MutationResult> withContent = null;
+        if (content.hasReferences() && !content.record().isPaged()) {
+            beforeMutation();
+            withContent = SiblingBatch.tryCopy(changes, List.of(create), _ -> content.record());
+        }
+        long inode = (withContent == null ? apply(create) : withContent.getFirst()).entry().inode();
+        if (withContent == null && content.hasReferences()) {
             ContentCopy copy = new ContentCopy(mount, content, a);
             copy.start(new StoredContent(changes.txn, content.mount(), inode, ContentRecord.NONE)).forEach(this::apply);
             for (ContentCopy.Range range : ContentCopy.ranges(content, Content.MAX_EXTENTS)) {

@@ -65,14 +65,16 @@ public final class SubtreeClone {
     /** A directory that is being copied. */
     private static final class Level implements Listing<Level> {
         private final DentryListing source;
+        private final PathSelection selection;
         final long mtimeNs;
         /** Known when the transaction that makes it has run. */
         long copy;
         /** The current entry. */
         Item item;
 
-        Level(DentryListing source, Attributes attributes, long copy) {
+        Level(DentryListing source, PathSelection selection, Attributes attributes, long copy) {
             this.source = source;
+            this.selection = selection;
             this.mtimeNs = attributes.mtimeNs();
             this.copy = copy;
         }
@@ -84,18 +86,22 @@ public final class SubtreeClone {
 
         @Override
         public Position advance() {
-            Position position = source.advance();
-            if (position != Position.END) {
+            for (Position position = source.advance(); position != Position.END; position = source.advance()) {
+                PathSelection below = selection.below(source.dentry().name());
+                if (below == null) {
+                    continue;
+                }
                 DentryRecord dentry = source.dentry().record();
                 boolean mayHaveXattrs = !(dentry instanceof DentryRecord.Embedded e) || e.body().hasXattrs();
                 boolean mayHaveContent = !(dentry instanceof DentryRecord.Embedded file) || file.body().hasContent();
                 Entry entry = source.entry();
                 item = new Item(this, entry, mayHaveXattrs, mayHaveContent,
                         position == Position.DIRECTORY
-                                ? new Level(source.subdirectory(), entry.attributes(), 0)
+                                ? new Level(source.subdirectory(), below, entry.attributes(), 0)
                                 : null);
+                return position;
             }
-            return position;
+            return Position.END;
         }
 
         @Override
@@ -159,16 +165,16 @@ public final class SubtreeClone {
 
     /** Answers the inode of the copy. */
     public long run() {
-        return run((_, _) -> {});
+        return run(PathSelection.ALL, (_, _) -> {});
     }
 
     /** @param finish runs with the inode of the copy in the transaction that gives the copy its name */
-    long run(ObjLongConsumer<ChangeSet> finish) {
+    long run(PathSelection selection, ObjLongConsumer<ChangeSet> finish) {
         Mounts.Registered registered = new Mounts.Registered(mount, from.reads.mount);
         FileName keeper = reclaimer.beginCopy(registered, from.version());
         boolean complete = false;
         try {
-            long inode = build(keeper, finish);
+            long inode = build(keeper, selection, finish);
             complete = true;
             return inode;
         } finally {
@@ -202,10 +208,11 @@ public final class SubtreeClone {
         return missing == RestoreResult.Missing.SKIP;
     }
 
-    private long build(FileName keeper, ObjLongConsumer<ChangeSet> finish) {
+    private long build(FileName keeper, PathSelection selection, ObjLongConsumer<ChangeSet> finish) {
         long kept = transactions.run(changes -> begin(changes, keeper)).value();
         NameOrderWalk<Level> levels = new NameOrderWalk<>(mount,
-                new Level(DentryListing.whole(() -> walk, from.top()), from.reads.getAttr(from.top()), top), 0);
+                new Level(DentryListing.whole(() -> walk, from.top()), selection, from.reads.getAttr(from.top()), top),
+                0);
         while (!levels.isDone()) {
             progress.accept(copied);
             List<Item> some = some(levels);

@@ -26,6 +26,7 @@ import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.snapshot.EntryPairs.Pair;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
+import io.nokv.fsmeta.record.DraftRecord.Base;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -94,10 +95,13 @@ public final class TreeMerges {
         }
     }
 
-    /** Implements {@link Drafts#create}. */
-    public DraftInfo createDraft(TreeSide origin, SubtreeClone clone, long toParent) {
+    /** Implements {@link Drafts#create} and {@link Drafts#createPartial}. */
+    public DraftInfo createDraft(TreeSide origin, SubtreeClone clone, long toParent, PathSelection selection) {
         String mount = origin.reads.mountName;
         runner.requireFormat(5, "a draft");
+        if (selection.isPartial()) {
+            runner.requireFormat(6, "a partial draft");
+        }
         NamespaceReads latest = mounts.reads(runner.latest(), mount);
         requireLive(latest, origin.top(), "the origin", "");
         latest.requireDirectory(toParent);
@@ -105,8 +109,31 @@ public final class TreeMerges {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a draft inside its origin, directory "
                     + origin.top() + " of mount " + mount + "; choose a path outside that directory");
         }
-        long inode = clone.run((changes, top) -> DraftTable.add(changes, mount, top, origin.top(), false));
-        return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, latest.mount), inode);
+        long inode = clone.run(selection, (changes, top) -> DraftTable.add(changes, mount, top, origin.top(),
+                selection.isPartial() ? Base.PARTIAL_DRAFT : Base.DRAFT));
+        DraftInfo draft = DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, latest.mount), inode);
+        if (selection.isPartial()) {
+            requireUnchangedUntilBase(origin, draft);
+        }
+        return draft;
+    }
+
+    /** Drops a new draft if its origin has changed since the copied version. A merge can detect only the changes after the base version. */
+    private void requireUnchangedUntilBase(TreeSide origin, DraftInfo draft) {
+        try (History.Retention _ = runner.history().retain(draft.baseVersion(), "draft");
+                Work work = new Work(_ -> {})) {
+            TreeNode copied = new TreeNode.Reader(origin.reads).inode(origin.top());
+            TreeNode atBase = new TreeNode.Reader(mounts.reads(runner.viewAt(draft.baseVersion()), draft.mount()))
+                    .inode(origin.top());
+            if (firstDifference(copied, atBase, ChangedEntries.between(copied, atBase, runner, work), work) != null) {
+                throw new NamespaceException(Reason.CONDITION_FAILED, "cannot create a partial draft of directory "
+                        + origin.top() + ", which has changed since version " + origin.version()
+                        + "; use a later version");
+            }
+        } catch (NamespaceException e) {
+            dropDraft(draft.mount(), draft.inode(), false);
+            throw e;
+        }
     }
 
     /** Implements {@link Drafts#attach}. */
@@ -126,7 +153,7 @@ public final class TreeMerges {
             if (!TreeNode.areEqual(reader.inode(draft), model)) {
                 new EntryWriter(changes, mount, _ -> {}).update(reader.inode(draft), model);
             }
-            DraftTable.add(changes, mount, draft, origin, true);
+            DraftTable.add(changes, mount, draft, origin, Base.ORIGIN);
             return reads.mount;
         }).value();
         return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, number), draft);
@@ -244,7 +271,9 @@ public final class TreeMerges {
                 labels.check(now, draft.origin(), label);
             }
             if (options.requiresUnchangedOrigin()) {
-                requireUnchanged(base, target, work);
+                requireUnchanged(
+                        row.base() == Base.PARTIAL_DRAFT ? new TreeNode.Reader(then).inode(draft.origin()) : base,
+                        target, work);
             }
             MergePlan plan;
             try (OriginHistory history = new OriginHistory(runner, then, now, row)) {
@@ -259,7 +288,7 @@ public final class TreeMerges {
             long count = write(changes, new Pair(TreePath.TOP, target.entry().name(), target, source), plan.edits,
                     changed,
                     ChangedEntries.UNKNOWN, work);
-            DraftTable.setBase(changes.txn, now.mount, draft, draft.at(reviewed),
+            DraftTable.setBase(changes.txn, now.mount, row, draft.at(reviewed),
                     runner.pendingUpgrade(6) == null ? MergedPaths.sample(plan.edits, row.mergedPaths()) : List.of());
             if (label != null) {
                 labels.add(changes.on(mount), draft.origin(), label);

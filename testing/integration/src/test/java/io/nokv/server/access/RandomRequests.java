@@ -116,6 +116,7 @@ final class RandomRequests {
             entry("query", _ -> "SELECT 1"), entry("ViewColumn.type", _ -> "int"), entry("readers", _ -> "public"),
             entry("AddIndex.table", _ -> "files"), entry("IndexKey.column", _ -> "SIZE"),
             entry("checked_draft", a -> a.oneIn(4) ? a.directory() : 0), entry("origin", Arguments::directory),
+            entry("selected_paths", Arguments::name),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}
